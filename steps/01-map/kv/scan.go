@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Range names the keys that a scan looks at, in ascending byte order.
+// Range selects the keys for a scan, which returns them in ascending byte order.
 type Range struct {
 	Prefix string // only keys with this prefix; "" means all
 	After  string // only keys greater than this one; usually the last key of the previous page
@@ -55,8 +55,8 @@ func (m *Map) Scan(r Range) Page {
 	return p
 }
 
-// first returns the first n keys of a range, sorted. It never sorts more than 2n
-// at a time: keys that cannot be among the first n are skipped. To sort them all would be
+// first returns the first n keys of a range, sorted. It never sorts more than 2n keys
+// at a time: keys that cannot be among the first n are skipped. Sorting all keys would be
 // simpler, and ten times slower for half a million keys.
 func (m *Map) first(r Range, n int) []string {
 	var keys []string

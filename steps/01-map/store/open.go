@@ -23,7 +23,7 @@ func (s *Store) Get(_ context.Context, key string) (kv.Item, error) {
 	return s.m.Get(key), nil
 }
 
-// Do implements kv.Store: the command becomes the next entry of the log.
+// Do implements kv.Store: it gives the command the next version, and applies it to the map.
 func (s *Store) Do(_ context.Context, c kv.Command) (kv.Result, error) {
 	if err := c.Check(); err != nil {
 		return kv.Result{}, err

@@ -60,7 +60,7 @@ func Append(b []byte, c kv.Command) []byte {
 	return append(b, c.Value...)
 }
 
-// Decode returns the command whose binary form is b. It must be all of b, with no bytes
+// Decode returns the command whose binary form is b. The command must fill b, with no bytes
 // left over. Decode never panics and allocates no more than len(b) bytes. The command
 // shares no memory with b. The value of a put is never nil, even when empty.
 func Decode(b []byte) (kv.Command, error) {
@@ -90,7 +90,7 @@ func Decode(b []byte) (kv.Command, error) {
 }
 
 // split returns the key and the value of an encoded command. It adds their lengths as 64-bit numbers,
-// so that the sum of two corrupt lengths cannot overflow and pass the check.
+// so that the sum of two corrupt lengths cannot overflow and appear to match the length of b.
 func split(b []byte) (key, value []byte, err error) {
 	k := uint64(binary.LittleEndian.Uint32(b[11:]))
 	v := uint64(binary.LittleEndian.Uint32(b[15:]))

@@ -6,7 +6,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Scan implements kv.Store. It holds all locks at once, so a page shows the whole store at one
+// Scan implements kv.Store. It holds every stripe's lock at once, so a page shows the whole store at one
 // instant, and all writers wait for it. Step 08 avoids that wait by keeping old versions.
 //
 // Every scan takes the locks in the same order. Two scans in opposite orders could deadlock, even

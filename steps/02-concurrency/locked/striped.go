@@ -13,10 +13,10 @@ import (
 // Striped is a kv.Store in memory that uses lock striping: it is made of several maps, the
 // stripes, with a lock each. Each key belongs to one stripe, and writers to different
 // stripes do not wait for each other. It pays off when many cores write many keys, and only
-// then: the benchmarks of this package show where.
+// then: this package's benchmarks measure the gain.
 //
 // Invariants:
-//   - A key's stripe never changes, so its commands all pass under one lock.
+//   - A key's stripe never changes, so all commands on that key take the same lock.
 //   - A command takes its version from the counter and is applied while it holds its
 //     stripe's lock. So each stripe applies its entries in version order, as kv.Map requires.
 //     If a command took its version before the lock, a higher version could be applied first.
@@ -80,7 +80,7 @@ func (s *Striped) Get(_ context.Context, key string) (kv.Item, error) {
 	return st.m.Get(key), nil
 }
 
-// Do implements kv.Store: the command becomes the next entry of the log.
+// Do implements kv.Store: it gives the command the next version and applies it, both under its stripe's lock.
 func (s *Striped) Do(_ context.Context, c kv.Command) (kv.Result, error) {
 	if err := c.Check(); err != nil {
 		return kv.Result{}, err

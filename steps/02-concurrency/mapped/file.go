@@ -59,7 +59,7 @@ func header(size int64) []byte {
 	return b
 }
 
-// openOwnFile is openFile, but refuses a path that another user owns: see place.CheckOwner.
+// openOwnFile is like openFile, but refuses a path that another user owns: see place.CheckOwner.
 func openOwnFile(path string, size int64) (*os.File, error) {
 	if err := place.CheckOwner(path); err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func create(path string, size int64) error {
 	return nil
 }
 
-// zeros is an endless supply of zeros.
+// zeros is an io.Reader that returns zero bytes for ever.
 type zeros struct{}
 
 func (zeros) Read(b []byte) (int, error) {

@@ -35,7 +35,7 @@ func newWriterLock(f *os.File) *writerLock {
 	return &writerLock{f, make(chan struct{}, 1), make(chan struct{})}
 }
 
-// lock returns nil once the caller has the lock. If ctx is already done, it does not try.
+// lock waits for the writers' lock, and returns nil once the caller holds it. If ctx is already done, it fails at once.
 func (l *writerLock) lock(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -82,8 +82,8 @@ func (l *writerLock) wait(ctx context.Context) error {
 	return why
 }
 
-// unlock releases the lock. It cannot fail in a way that matters: if the file is closed by
-// now, the lock is gone with it.
+// unlock releases the lock. It ignores any error from flock: if the file has been closed by
+// now, closing it has already released the flock.
 func (l *writerLock) unlock() {
 	_ = l.flock(syscall.LOCK_UN)
 	<-l.turn

@@ -11,9 +11,9 @@ import (
 )
 
 // Memory is the shared memory that holds a log. In production it is a mapped file. Tests use a Memory
-// that can stop, or let another process run, after any write to it.
+// that can stop the writer, or let another process run, after any write.
 //
-// Only the published length is atomic. Other stores may become visible in any order, even
+// Only the published length is atomic. Other writes to the memory may become visible in any order, even
 // byte by byte. But a process that loads a published length also sees everything its writer
 // stored before publishing it.
 type Memory interface {
@@ -29,7 +29,7 @@ type Memory interface {
 	Write(at uint64, b []byte)
 }
 
-// A frame is what the log holds for one command. Numbers are little-endian.
+// frameHeader is the size of a frame's header. A frame holds one command in the log. Numbers are little-endian.
 //
 //	offset  bytes  what
 //	0       4      length of the payload, P
@@ -54,7 +54,7 @@ func frame(payload []byte) []byte {
 // Append adds a payload to the log. The caller must hold the writers' lock. Any error wraps
 // ErrFull or ErrDamaged and means that nothing has happened.
 //
-// Everything depends on the order of two lines. The frame is written past the published
+// Crash safety depends on calling m.Write before m.Publish. The frame is written past the published
 // length; then one atomic store makes it part of the log. A writer that dies before that store
 // has changed nothing, and the next writer overwrites the remains. After that store, the
 // command has happened. There is nothing in between.
@@ -135,7 +135,7 @@ func (r *Reader) payload(end uint64) ([]byte, error) {
 	return payload, nil
 }
 
-// read returns a copy of n bytes, which is valid until the next call.
+// read copies n bytes out of the log, from the given offset. The copy is valid until the next call.
 func (r *Reader) read(at uint64, n int) []byte {
 	r.buf = slices.Grow(r.buf[:0], n)[:n]
 	r.mem.Read(at, r.buf)

@@ -6,7 +6,7 @@ package store
 
 import "zeyrho/steps/02-concurrency/mapped"
 
-// Config locates the store.
+// Config gives the path and size of the store's file.
 type Config struct {
 	File string // the file that all processes open
 	Size int64  // its size in bytes if it has to be created; 0 means mapped.DefaultSize

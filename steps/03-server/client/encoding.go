@@ -26,7 +26,7 @@ func methodOf(op kv.Op) (string, error) {
 	return "", fmt.Errorf("%w command: the client has no HTTP method for op %d", kv.ErrInvalid, op)
 }
 
-// request returns the HTTP form of the command.
+// request returns the HTTP request for w, with its session and sequence number in the Idempotency-Key header.
 func (w *write) request() request {
 	id := session.Identity{Session: w.client.session, Number: w.number}
 	q := request{
@@ -51,8 +51,8 @@ func (w *write) request() request {
 	return q
 }
 
-// decodeResult reports whether the response decides the command's outcome. If the response holds a
-// result, decodeResult sets w.result.
+// decodeResult reports whether the response settles the write's outcome, so that no retry is needed.
+// If the response holds a result, decodeResult sets w.result.
 func (w *write) decodeResult(a answer) (done bool, err error) {
 	switch {
 	case a.status == http.StatusNoContent, a.status == http.StatusCreated: // other servers send 201 for a new key
@@ -63,7 +63,7 @@ func (w *write) decodeResult(a answer) (done bool, err error) {
 	case a.problem.Code == server.CodeNotFound && w.command.Op == kv.OpDelete:
 		w.result = kv.Result{Status: kv.NotFound}
 		return true, nil
-	case a.problem.Code == server.CodeReused: // another request has used this number
+	case a.problem.Code == server.CodeReused: // a different command has already used this write's sequence number
 		return true, w.settleAsRefused(a)
 	case w.isChange():
 		return w.decodeChangeResult(a)
@@ -74,7 +74,7 @@ func (w *write) decodeResult(a answer) (done bool, err error) {
 // settleAsApplied sets w.result from an answer which says that the command was applied.
 func (w *write) settleAsApplied(a answer) error {
 	v, err := a.version()
-	if err != nil { // it was applied, but its version is unknown
+	if err != nil { // the write was applied, but the answer has no valid version, so report an unknown outcome
 		w.mayHaveApplied = true
 	}
 	w.result = kv.Result{Status: kv.Done, Version: v}
@@ -95,7 +95,7 @@ func (c *Client) openSession(ctx context.Context) (session.ID, error) {
 	case err != nil:
 		return "", again{err: fmt.Errorf("open a session: %w", err)}
 	case a.status != http.StatusCreated:
-		// A session may have been opened, but the command was not sent: it did not happen.
+		// The server's "it may have happened" is about the session. The write was not sent, so remove those words.
 		why := strings.TrimPrefix(a.problem.Detail, kv.ErrUnknown.Error()+": ")
 		a.problem.Detail = "nothing was written, because no session could be opened: " + why
 		return "", a.refusal()

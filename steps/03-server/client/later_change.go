@@ -21,9 +21,9 @@ func (c *Client) Change(ctx context.Context, path string, body []byte) (kv.Versi
 // isChange reports whether Client.Change created w. If so, w.command.Value holds the request's body.
 func (w *write) isChange() bool { return w.path != "" }
 
-// changeRequest returns q with the path that was given to Client.Change, and room for a large response.
+// changeRequest returns q with the path that was given to Client.Change, and a higher size limit for the response.
 func (w *write) changeRequest(q request) request {
-	q.path, q.limit = w.path, maxPage // a refusal may name many keys
+	q.path, q.limit = w.path, maxPage // a refusal may list many conflicting keys, so it can be large
 	return q
 }
 

@@ -33,7 +33,7 @@ type answer struct {
 	status  int
 	header  http.Header
 	body    []byte
-	problem server.Problem // set if the answer is not a success
+	problem server.Problem // the body decoded as an error; set only if the status is 300 or higher
 	sends   int            // how many times the transport began to send the request; it may resend on its own
 }
 
@@ -64,7 +64,7 @@ func queryOf(r kv.Range) string {
 // a.sends then tells whether q may have reached the server.
 //
 // The transport may resend a request on its own if a connection it kept open turns out to
-// be closed. That counts as a send, too.
+// be closed. a.sends counts that resend too.
 func (c *Client) try(ctx context.Context, q request) (a answer, err error) {
 	allowForSending(ctx, len(q.body))
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { a.sends++ }}
@@ -90,7 +90,7 @@ func (c *Client) try(ctx context.Context, q request) (a answer, err error) {
 	}
 	a.status, a.header, a.body = resp.StatusCode, resp.Header, body
 	if a.status >= 300 {
-		// If the body is not a Problem, the Code stays empty.
+		// Ignore a decoding error: if the body is not a Problem, a.problem.Code stays empty.
 		_ = json.Unmarshal(body, &a.problem)
 		a.problem.Members = body
 	}
@@ -134,7 +134,7 @@ func (a answer) refusal() error {
 	return err
 }
 
-// retryAfter returns how long the server asks us to wait. It understands only the form that
+// retryAfter returns the delay in the answer's Retry-After header, or 0. It understands only the form that
 // our server uses, a number of seconds.
 func (a answer) retryAfter() time.Duration {
 	n, err := strconv.Atoi(a.header.Get("Retry-After"))

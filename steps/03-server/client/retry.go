@@ -40,14 +40,14 @@ const longestWish = 2 * time.Second
 // again is a retryable error: it wraps the error of one try, and tells Client.retry to make another.
 type again struct {
 	err   error
-	after time.Duration // how long the server asks us to wait
+	after time.Duration // the pause that the server asked for in Retry-After; 0 if none
 	now   bool          // retry without a pause
 }
 
 func (a again) Error() string { return a.err.Error() }
 func (a again) Unwrap() error { return a.err }
 
-// givenUp returns the error for a request whose last try has failed. It adds no advice if
+// givenUp returns the error for a request whose last try has failed. It appends the text from Config.Advice, unless
 // the caller cancelled the request.
 func (c *Client) givenUp(ctx context.Context, err error, tries int) error {
 	err = fmt.Errorf("%w (tries: %d)", err, tries)
@@ -65,7 +65,7 @@ func (c *Client) once(all context.Context, try func(context.Context) error) erro
 	defer cancel()
 	err := try(ctx)
 	if ctx.Err() != nil && all.Err() == nil {
-		c.Close() // the try timed out, so the idle connections may be dead too
+		c.Close() // the try timed out, so close the idle connections, which may be dead too
 	}
 	return err
 }

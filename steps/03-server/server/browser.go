@@ -14,7 +14,7 @@ import (
 // pages of its own, so it trusts no request that comes from a page.
 
 // writesForPage reports whether a browser sent r on behalf of a web page and r would change
-// something. It does not matter whether the page's host name resolves to this server.
+// something. That includes a page whose own host name resolves to this server.
 func writesForPage(r *http.Request) bool {
 	reads := r.Method == http.MethodGet || r.Method == http.MethodHead || r.Method == http.MethodOptions
 	site := r.Header.Get("Sec-Fetch-Site")
@@ -60,7 +60,7 @@ func foreignHost(r *http.Request) *Problem {
 // OwnHosts returns a server's host names, for Config.Hosts. It takes them from the server's listen
 // address and from the URLs that it advertises to clients.
 //
-// A server that listens on every address also has the machine's name, which many systems resolve to a
+// If the server listens on every address, the list includes the machine's host name, which many systems resolve to a
 // loopback address.
 func OwnHosts(listen string, advertised ...string) []string {
 	hosts := []string{listen}

@@ -29,15 +29,15 @@ type conns struct {
 type member struct {
 	conn    net.Conn
 	serving int  // how many of its requests the store is working on; Config.Wrap can split one into several
-	quiet   bool // true while no complete request header has arrived
+	quiet   bool // whether the connection is idle, or has sent only part of a request's header
 }
 
 func newConns(limit int) *conns {
 	return &conns{limit: limit, members: make(map[net.Conn]*list.Element), line: list.New()}
 }
 
-// changed is net/http's ConnState hook. A connection counts as new or idle until the whole
-// header of a request has arrived, even while one is trickling in.
+// changed records that c has entered a new state; it is net/http's ConnState hook. A connection counts
+// as new or idle until the whole header of a request has arrived, even while the header is trickling in.
 func (cs *conns) changed(c net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:
@@ -69,7 +69,7 @@ func (cs *conns) note(c net.Conn, change func(*member)) {
 	}
 }
 
-// admit adds c. At the limit, it first closes another connection.
+// admit starts tracking the new connection c. At the connection limit, it first closes another connection.
 func (cs *conns) admit(c net.Conn) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -119,8 +119,8 @@ func (cs *conns) count() int {
 	return len(cs.members)
 }
 
-// unanswered counts the connections on which a request has begun. Its body may
-// still be on its way.
+// unanswered counts the connections whose request has not been answered yet. A request counts
+// once its header has arrived, even if its body has not.
 func (cs *conns) unanswered() (n int) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -134,7 +134,7 @@ func (cs *conns) unanswered() (n int) {
 
 type connKey struct{}
 
-// withConn is net/http's ConnContext hook. It lets a handler find its connection.
+// withConn is net/http's ConnContext hook. It stores c in the context, where connOf finds it.
 func withConn(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, connKey{}, c)
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// This file lets later steps use the limits of limits.go. Step 07 has a handler that turns one request
+// This file lets later steps acquire and release the semaphores of limits.go. Step 07 has a handler that turns one request
 // into several, and in step 08 requests wait for each other inside the store.
 
 // MaxHeader is the most bytes that the first line and the headers of a request may take.

@@ -18,7 +18,7 @@ import (
 // Each limit is a semaphore: a buffered channel with one value for each slot in use. A request
 // acquires a slot by sending to the channel, and releases it by receiving.
 
-// errBusy is the answer to a request over a limit.
+// errBusy is the 503 error for a request that finds no free slot in a semaphore.
 var errBusy = problemOf(kv.ErrOverloaded)
 
 // askStore runs f, which calls the store, unless too many requests are in flight. The parameter held
@@ -38,7 +38,7 @@ func (s *Server) askStore(r *http.Request, f func(context.Context) error, held .
 	return f(context.WithValue(ctx, slotsKey{}, append(held, s.inflight)))
 }
 
-var small = 64 << 10 // bytes; only larger bodies count towards the limit Config.Transfers
+var small = 64 << 10 // a body of up to this many bytes does not count towards the limit Config.Transfers
 
 // room bounds the memory that large bodies take. A body over 64 KiB needs a slot of the given semaphore,
 // which the caller releases by calling the returned function. There are Config.Transfers slots for
@@ -63,7 +63,7 @@ func room(slots chan struct{}, size int) (leave func(), err error) {
 	}
 }
 
-// readBody reads the value of a put and leaves r without a body. It refuses without reading
+// readBody reads and returns the body of r, and sets r.Body to http.NoBody. It refuses without reading
 // if the server is already too busy. (By the time the body has arrived, the server may have
 // become too busy after all; see askStore.)
 func (s *Server) readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
@@ -77,7 +77,7 @@ func (s *Server) readBody(w http.ResponseWriter, r *http.Request) ([]byte, error
 	case len(s.inflight) == cap(s.inflight):
 		return nil, errBusy
 	}
-	if size < 0 { // sent in chunks, so the size is known only at the end
+	if size < 0 { // a chunked body's size is not known in advance, so assume the maximum
 		size = kv.MaxValue
 	}
 	leave, err := room(s.bodies, int(size))

@@ -12,8 +12,8 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// keyOf reads the key from what follows "/kv/" in an escaped path. Nothing is
-// cleaned away: a//b, .. and %2F are keys like any other.
+// keyOf reads the key from what follows "/kv/" in an escaped path. The path is
+// not normalised: a//b, .. and %2F are keys like any other.
 func keyOf(r *http.Request, escaped string) (string, error) {
 	if r.URL.RawQuery != "" || r.URL.ForceQuery {
 		return "", invalid("a key takes no query; if the ? belongs to the key, write it as %%3F")
@@ -81,7 +81,7 @@ func anyTag(lines []string, sought func(tag string) bool) bool {
 // tags matches each entity tag in a comma-separated header. A comma within the quotes belongs to the tag.
 var tags = regexp.MustCompile(`\*|(W/)?"[^"]*"`)
 
-// ETag returns a version as an entity tag, "17" with the quotes.
+// ETag formats v for the ETag header, as a decimal number in double quotes: version 17 becomes "17".
 func ETag(v kv.Version) string { return `"` + strconv.FormatUint(uint64(v), 10) + `"` }
 
 // ParseETag reads one entity tag that holds a version. It accepts exactly what ETag
@@ -95,8 +95,8 @@ func ParseETag(s string) (kv.Version, error) {
 	return 0, fmt.Errorf(`%.80q: it must be one version in quotes, such as "17"`, s)
 }
 
-// checkWhole refuses a body whose headers say that it is not the plain value: the rest of a
-// resumed upload, or something compressed.
+// checkWhole returns an error if a request's headers say that its body is only part of the value
+// (Content-Range), or is compressed (Content-Encoding).
 func checkWhole(h http.Header) error {
 	if h["Content-Range"] != nil {
 		return invalid("Content-Range: a value must be put as a whole; send all of it, without this header")
@@ -109,7 +109,7 @@ func checkWhole(h http.Header) error {
 	return nil
 }
 
-// identityOf reads the Idempotency-Key, if there is one.
+// identityOf returns the session and request number in r's Idempotency-Key header; ok is false if there is no such header.
 func identityOf(r *http.Request) (id session.Identity, ok bool, err error) {
 	text, ok, err := single(r.Header, "Idempotency-Key")
 	if err != nil || !ok {
@@ -125,7 +125,7 @@ func identityOf(r *http.Request) (id session.Identity, ok bool, err error) {
 	return id, true, nil
 }
 
-// single returns the value of a header that must not come twice.
+// single returns the value of the named header, and whether it is present. A repeated header is an error.
 func single(h http.Header, name string) (value string, ok bool, err error) {
 	switch all := h[name]; len(all) {
 	case 0:
@@ -136,7 +136,7 @@ func single(h http.Header, name string) (value string, ok bool, err error) {
 	return "", false, invalid("%s: duplicate header; send it once", name)
 }
 
-// rangeOf reads the query of a scan.
+// rangeOf parses the query parameters of a scan (prefix, after, limit) into a key range.
 func rangeOf(r *http.Request) (kv.Range, error) {
 	var rg kv.Range
 	query, err := url.ParseQuery(r.URL.RawQuery)

@@ -8,7 +8,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// State is everything a table knows, as plain data. It can be persisted or sent
+// State is a snapshot of a session Table, as plain data. It can be persisted or sent
 // elsewhere, so that another table can carry on from there.
 type State struct {
 	Incarnation string
@@ -16,7 +16,7 @@ type State struct {
 	Slots       []Slot // least recently used first
 }
 
-// Slot is what a table knows about one session.
+// Slot holds one session's last request and its result, as part of a State.
 type Slot struct {
 	ID     ID
 	Number uint64    // the number of the last request; 0 if there has been none
@@ -35,7 +35,7 @@ func (t *Table) Export() State {
 }
 
 // Import returns a table in state s. That table answers requests and evicts sessions exactly as
-// the exported table would. Import refuses a state that no table can be in.
+// the exported table would. Import returns an error if s is inconsistent.
 func Import(s State) (*Table, error) {
 	if s.Limit < 1 || len(s.Slots) > s.Limit {
 		return nil, fmt.Errorf("%d sessions in a table with room for %d", len(s.Slots), s.Limit)

@@ -8,9 +8,9 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// Config limits how large a store may grow, apart from the data in it.
+// Config sets the size of the store's session table. The keys and values have no total limit.
 type Config struct {
-	Sessions int // how many sessions it remembers; 0 means 10,000
+	Sessions int // how many sessions the store remembers; 0 means 10,000
 }
 
 // Open returns an empty store that is safe for any number of goroutines. When its process ends it loses

@@ -47,7 +47,7 @@ type Disk interface {
 
 // File is a file that grows at its end.
 type File interface {
-	// ReadAt sees everything written so far, synced or not; see io.ReaderAt.
+	// ReadAt reads everything written so far, synced or not; see io.ReaderAt.
 	io.ReaderAt
 	// Append writes b at the end. Until Sync, a power failure may undo all or any part of
 	// it: the end may survive without the beginning, and the missing bytes may read as
@@ -66,7 +66,7 @@ type File interface {
 	Close() error
 }
 
-// Rewriter is a File that can write its own bytes again. The files of a Dir are Rewriters.
+// Rewriter is a File that can write its contents again, to recover from a failed Sync. The files of a Dir are Rewriters.
 //
 // After a failed Sync, even in an earlier process, the operating system may treat bytes as
 // written although it could not write them. Everybody can read those bytes, but no later

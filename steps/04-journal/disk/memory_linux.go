@@ -8,15 +8,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// inMemory reports whether a directory is in memory, as /tmp often is. No sync helps there.
-// The same goes for an overlay whose upper layer is in memory, as on a system booted from a
-// CD.
+// inMemory reports whether the directory at path is on an in-memory file system, as /tmp often is.
+// There, even synced data is lost in a power failure. An overlay file system counts as in-memory
+// if its upper (writable) layer is, as on a system booted from a CD.
 func inMemory(path string) bool {
 	var s unix.Statfs_t
 	if err := unix.Statfs(path, &s); err != nil {
 		return false
 	}
-	switch uint32(s.Type) { // the field is signed, and its size depends on the processor
+	switch uint32(s.Type) { // convert, because the type of s.Type differs between processors
 	case unix.TMPFS_MAGIC, unix.RAMFS_MAGIC:
 		return true
 	case unix.OVERLAYFS_SUPER_MAGIC:
@@ -25,10 +25,10 @@ func inMemory(path string) bool {
 	return false
 }
 
-// lacksExtentMap reports whether the file system at path refuses the FIEMAP ioctl, which asks where a file's blocks
-// are on the disk. An overlay on tmpfs refuses it. So does ZFS, which inMemory rules out by its larger block size.
+// lacksExtentMap reports whether the file system at path cannot say where a file's blocks are on the disk (the FIEMAP
+// ioctl). That suggests an overlay on tmpfs. ZFS lacks FIEMAP too, so inMemory also checks for ZFS's larger blocks.
 func lacksExtentMap(path string) bool {
-	f, err := os.OpenFile(path, os.O_RDWR|unix.O_TMPFILE, 0o600) // a file without a name
+	f, err := os.OpenFile(path, os.O_RDWR|unix.O_TMPFILE, 0o600) // an unnamed temporary file, to try the ioctl on
 	if err != nil {
 		return false
 	}

@@ -26,7 +26,7 @@ func (n *names) drop(f *os.File) {
 	delete(n.paths, f)
 }
 
-// rename renames a file, which may be open.
+// rename renames a file, and updates its expected path if the file is open.
 func (n *names) rename(from, to string) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -41,7 +41,7 @@ func (n *names) rename(from, to string) error {
 	return nil
 }
 
-// check returns an error unless f is still at its path.
+// check returns an error that wraps ErrRemoved if f is no longer at its expected path.
 func (n *names) check(f *os.File) error {
 	opened, err := f.Stat()
 	if err != nil {

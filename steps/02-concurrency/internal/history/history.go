@@ -12,13 +12,13 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// MaxOps is the most operations that Check accepts. Check may try every order, and eight already have 40,320.
+// MaxOps is the most operations that Check accepts. Check may try every order, and eight operations have 40,320 orders.
 const MaxOps = 8
 
 // Never is the End of an operation that got no answer. It is later than any other time.
 const Never = math.MaxInt
 
-// Kind is what an operation does.
+// Kind says whether an operation is a get or a put.
 type Kind string
 
 // The two kinds of operation.
@@ -36,7 +36,7 @@ type Op struct {
 }
 
 // Check reports whether the operations on one key are linearizable. The parameter value is the key's initial value,
-// and ops need not be sorted. If ops are too many or malformed, the error wraps kv.ErrInvalid and says why.
+// and ops need not be sorted. For too many or malformed operations, the error wraps kv.ErrInvalid and says why.
 func Check(value int, ops []Op) (bool, error) {
 	if len(ops) > MaxOps {
 		return false, fmt.Errorf("%w history: %d operations, the limit is %d", kv.ErrInvalid, len(ops), MaxOps)
