@@ -14,17 +14,17 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// restoredFile is the name of an empty marker file in a node's directory, which means "this node was restored".
-// Package origin reports a restore only at the first start, and the file keeps that fact across restarts. The file
+// restoredFile is the name of an empty marker file in a node's directory: "this node was restored from a backup".
+// Package origin reports a restore only at the first start, so the file keeps that fact across restarts. The file
 // is removed once the group's log records the restore, or the group's leader shows that no record is needed.
 const restoredFile = "restored"
 
 const forceCopyUsage = "with -group: start although -dir was copied while its node was running, or after a crash.\n" +
 	"The groups may then hold half a transaction"
 
-// checkBackup refuses a backup of a group that was not stopped cleanly. Suppose group a is copied, then alice
-// in group a pays zoe in group b, and then group b is copied. Each copy is a valid log, but in the backup
-// alice still has the money, and zoe has it too.
+// checkBackup refuses to start from a backup of a group that was not stopped cleanly. Suppose group a is copied,
+// then alice in group a pays zoe in group b, and then group b is copied. Each copy is a valid log, but in the
+// backup alice still has the money, and zoe has it too.
 func (g *groupFlags) checkBackup(h *host.Host) error {
 	if g.self == "" || g.forceCopy || !h.Origin.Unclean() {
 		return nil
@@ -46,7 +46,7 @@ func restoredHistory(o *origin.Origin) string {
 // move of keys between groups. Entries may be lost after a restore from a backup, and also after an operator has
 // forced the group to continue with one node's log.
 func (g *groupFlags) recordRestore(h *host.Host) error {
-	if g.node == nil { // the control plane has no keys
+	if g.node == nil { // this node runs the control plane, which stores no keys and so cannot miss a move
 		return nil
 	}
 	d := h.World.Disk
@@ -86,8 +86,8 @@ func createEmpty(d disk.Disk, name string) error {
 	return d.SyncDir()
 }
 
-// markRestored tells the server in o that the node was restored from a backup, if recordRestore has found that it
-// was. It also gives the server a function that removes restoredFile.
+// markRestored tells the server in o that the node was restored from a backup, if recordRestore has detected a
+// restore. It also gives the server a function that removes the marker file restoredFile.
 func (g *groupFlags) markRestored(o program.Opened) {
 	if d := g.restored; d != nil {
 		partition.MarkCopy(o, func() error { return errors.Join(d.Remove(restoredFile), d.SyncDir()) })

@@ -71,7 +71,7 @@ func preparedStatus(n *node.Node) func(host05.Status) {
 	}
 }
 
-// wrapProgram adds sharding to the server and the shell of p. Call it after extendServer and extendShell.
+// wrapProgram adds sharding to the server and the shell of program p. Call it after extendServer and extendShell.
 func (g *groupFlags) wrapProgram(p *program.Program, session *txn.ShellSession) {
 	p.Beside = append(p.Beside, "group", "groups")
 	g.wrapServer(p)
@@ -115,7 +115,7 @@ func (g *groupFlags) wrapShell(p *program.Program, session *txn.ShellSession) {
 			return own, verbs, errors.Join(ownErr, err)
 		}
 
-		g.book.Introduce(address) // also poll the nodes at this address: those in the shard map may all have been replaced
+		g.book.Introduce(address) // also poll the address that the shell connects to, because the nodes in the shard map may all have been replaced
 		*session = txn.NewShellSession(all, all)
 		session.SeveralGroups = true
 

@@ -30,7 +30,7 @@ type View interface {
 	From(key string) iter.Seq[kv.Item]
 }
 
-// ViewAt is like At, but returns a View.
+// ViewAt returns the read snapshot with the given timestamp as a View, or nil if that snapshot is not kept.
 func (m *Map) ViewAt(timestamp kv.Version) View {
 	if frozen := m.At(timestamp); frozen != nil {
 		return frozen

@@ -9,8 +9,8 @@ var maxWritten = 64 << 20
 
 const copyCost = 8 << 10
 
-// countBytesAndEvict adds the estimated memory cost of the commands to m.bytesWritten. Then it drops every read
-// snapshot since which more than maxWritten bytes have been written.
+// countBytesAndEvict adds the estimated memory cost of the commands to m.bytesWritten. Then it drops a read
+// snapshot if more than maxWritten bytes have been written since that snapshot was taken.
 func (m *Map) countBytesAndEvict(commands ...kv.Command) {
 	m.bytesWritten += copyCost
 	for _, c := range commands {

@@ -30,7 +30,7 @@ const recordPrefix = "txn"
 
 // Record returns t encoded for the log. Decode reads it.
 func (t Txn) Record() []byte {
-	const clause = 32 // room for a clause, apart from its key and value
+	const clause = 32 // estimated size in bytes of one clause, not counting its key and value
 	size := clause
 	for key := range t.If {
 		size += clause + len(key)
@@ -41,7 +41,7 @@ func (t Txn) Record() []byte {
 	return t.AppendRecord(make([]byte, 0, size))
 }
 
-// AppendRecord appends the record of t to b. No range may have a negative count; see Check.
+// AppendRecord appends the log encoding of t to b. No range of t may have a negative Count, which Txn.Check ensures.
 func (t Txn) AppendRecord(b []byte) []byte {
 	b = append(b, recordPrefix...)
 	for _, key := range sortedKeys(t.If) {
@@ -98,7 +98,7 @@ func DecodeEntry(entry []byte) (Txn, error) {
 // Decode decodes a record into t. The values in t may share memory with b.
 //
 // An unknown clause or field is an error: it may come from a later version of the program and
-// affect the result, so the node must stop. Decode does not check the limits, which may have been
+// affect the result, so the node must stop. Decode does not check the size limits, which may have been
 // different when the transaction was logged.
 func Decode(b []byte, t *Txn) error {
 	clauses, isRecord := bytes.CutPrefix(b, []byte(recordPrefix))
@@ -151,7 +151,7 @@ func (r *recordReader) txn() (t Txn) {
 	return t
 }
 
-// keyAfter reads a key of a sorted list. Unless the parameter first is true, the key must sort after the previous key.
+// keyAfter reads the next key of a sorted list. Every key but the first must sort after the previous key.
 func (r *recordReader) keyAfter(previous string, first bool) string {
 	key := string(r.bytes())
 	r.require(first || key > previous)
@@ -189,7 +189,7 @@ func (r *recordReader) take(word string) bool {
 	return true
 }
 
-// require records an error unless ok is true. It returns ok.
+// require marks the record as malformed if ok is false. It returns ok.
 func (r *recordReader) require(ok bool) bool {
 	r.bad = r.bad || !ok
 	return ok

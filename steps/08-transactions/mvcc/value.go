@@ -13,7 +13,7 @@ type Value []byte
 
 // MarshalJSON implements json.Marshaler.
 func (v Value) MarshalJSON() ([]byte, error) {
-	if len(v)+v.escapes() > v.sizeAsBase64() { // a JSON string would certainly be longer
+	if len(v)+v.escapes() > v.sizeAsBase64() { // a JSON string would certainly be longer than base64, so don't build one
 		return v.asBase64(), nil
 	}
 
@@ -25,7 +25,7 @@ func (v Value) MarshalJSON() ([]byte, error) {
 	return v.asBase64(), nil
 }
 
-// escapes returns how many bytes of v must be escaped in a string.
+// escapes returns how many bytes of v must be escaped in a JSON string.
 func (v Value) escapes() (n int) {
 	for _, c := range v {
 		if c < ' ' || c == '\\' || c == '"' {
@@ -65,7 +65,7 @@ func (v *Value) UnmarshalJSON(b []byte) error {
 	return v.unmarshalObject(b)
 }
 
-// unmarshalString reads a string, whatever escapes it has.
+// unmarshalString sets v from the JSON string in b, which may contain escapes.
 func (v *Value) unmarshalString(b []byte) error {
 	var text string
 	if err := json.Unmarshal(b, &text); err != nil {

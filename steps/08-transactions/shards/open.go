@@ -33,7 +33,7 @@ func Open(c failover.Config, env node.Env, d disk.Disk) (*failover.Node, error) 
 	return store.Open(c, env, d)
 }
 
-// GroupOf returns the name of the group whose data n has, or "" if it has not joined any. It must be called
+// GroupOf returns the name of the group that node n belongs to, or "" if it has not joined any. It must be called
 // before n runs. The log has not been applied by then, so GroupOf searches the log for the group's Join entry.
 func GroupOf(n *failover.Node) (string, error) {
 	if n.Machine != nil {

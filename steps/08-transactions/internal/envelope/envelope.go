@@ -1,5 +1,5 @@
-// Package envelope carries the group-related headers of a request and its response. A kv.Store has no
-// parameter for them, so they travel in the context, between package partition and the HTTP transport. This
+// Package envelope carries the sharding headers of an HTTP request and its response. The methods of kv.Store have no
+// parameter for these headers, so package partition and the HTTP transport exchange them through the context. This
 // package also defines the routes that a group and its clients must agree on.
 package envelope
 
@@ -18,10 +18,10 @@ const (
 
 // The URL paths at which a group reports its sharding state, such as its shard map, as a rebalance.Report.
 const (
-	PathShardMap = "/layout"         // the usual report; if the group has no shard map yet, it first gets one and logs it
-	PathStored   = "/layout/stored"  // the report as stored in the group's log, even if that has no shard map yet
+	PathShardMap = "/layout"         // the usual report; a group that has no shard map yet first obtains one and writes it to its log
+	PathStored   = "/layout/stored"  // the report of what is in the group's log now, even if the log holds no shard map yet
 	PathTransit  = "/layout/transit" // the report includes the keys that are being moved
-	PathAside    = "/layout/aside"   // the report includes the quarantined keys; ?skip=N leaves out the first N
+	PathAside    = "/layout/aside"   // the report includes the keys that a rejoin has quarantined; ?skip=N leaves out the first N
 )
 
 // RejoinRequest is the body of POST /rejoin, which tells a group to catch up with the moves of keys that it has missed.
@@ -29,7 +29,7 @@ type RejoinRequest struct {
 	Group string `json:"group"`
 }
 
-// Envelope holds the group-related headers of one request and of its latest response. Retries share the envelope.
+// Envelope holds the sharding headers of one HTTP request and of its latest response. Retries share the envelope.
 type Envelope struct {
 	Group string // the group that the request is meant for
 

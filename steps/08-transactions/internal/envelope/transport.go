@@ -19,7 +19,7 @@ func Wrap(t http.RoundTripper) http.RoundTripper { return transport{t} }
 
 type transport struct{ http.RoundTripper }
 
-// CloseIdleConnections passes http.Client's call on to the wrapped transport.
+// CloseIdleConnections closes the idle connections of the wrapped transport. An http.Client calls this method.
 func (t transport) CloseIdleConnections() {
 	(&http.Client{Transport: t.RoundTripper}).CloseIdleConnections()
 }
@@ -33,7 +33,7 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	r = r.Clone(r.Context())
 	r.Header.Set(GroupHeader, url.QueryEscape(e.Group))
-	if query := r.URL.Query(); WantsLatest(r.Context()) && query.Has("read") { // force a linearizable read: a lagging follower may serve a weaker one
+	if query := r.URL.Query(); WantsLatest(r.Context()) && query.Has("read") { // force a linearizable read, because a lagging follower may answer a weaker read with stale data
 		query.Set("read", string(reads.Linearizable))
 		query.Del("seen")
 		r.URL.RawQuery = query.Encode()
@@ -55,7 +55,7 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 // roundTripWaiting sends r after adding the WaitingHeader to it. Besides the response, it returns the server's
 // description of the lock that blocked the request, or "" if there was none.
 func (t transport) roundTripWaiting(r *http.Request) (resp *http.Response, waiting string, err error) {
-	var said atomic.Value // atomic, because the transport calls the trace from another goroutine
+	var said atomic.Value // the lock's description; atomic, because the transport calls Got1xxResponse from another goroutine
 	trace := &httptrace.ClientTrace{Got1xxResponse: func(_ int, header textproto.MIMEHeader) error {
 		text, _ := url.QueryUnescape(header.Get(WaitingHeader)) // a malformed header counts as empty
 		said.Store(text)

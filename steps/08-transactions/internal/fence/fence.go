@@ -1,7 +1,7 @@
 // Package fence uses fencing tokens to reject writes from a client that has lost its lock without knowing it.
 //
-// Every holder of a lock gets a higher version of the lock's key than the last, so that version is a
-// fencing token. The holder sends it with each write, and a Guard in front of the store checks it.
+// A lock is a key, and each new holder writes that key and so gets a higher version than the previous holder. That
+// version is the fencing token. The holder sends it with each write, and a Guard in front of the store checks it.
 //
 // The course's last page explains the problem. Step 08 does not need this package: it is the subject of exercise 8.7.
 package fence
@@ -15,12 +15,12 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// ErrStale is wrapped by the error for a command whose sender has lost the lock. Nothing has happened,
+// ErrStale is wrapped by the error for a command whose sender has lost the lock. The command was not applied,
 // and retrying with the same token will not help.
 var ErrStale = errors.New("stale fencing token")
 
-// Guard lets the holders of one lock write to a store. It is safe for concurrent use.
-// It keeps the highest token only in memory, so a new Guard accepts any token.
+// Guard protects a store from clients that have lost a lock, by checking their fencing tokens. It is safe for
+// concurrent use. It keeps the highest token that it has seen only in memory, so a new Guard accepts any token.
 type Guard struct {
 	store kv.Store
 
@@ -31,7 +31,7 @@ type Guard struct {
 // New returns a guard for s. Every write to s must go through that one guard.
 func New(s kv.Store) *Guard { return NewWith(s, new(sync.Mutex)) }
 
-// NewWith is like New, but the guard locks mu. A test can pass its own Locker to pause a call.
+// NewWith is like New, but the guard uses mu as its mutex. A test can pass its own Locker to pause a call.
 func NewWith(s kv.Store, mu sync.Locker) *Guard { return &Guard{store: s, mu: mu} }
 
 // Do applies c on behalf of a lock holder. The parameter token is the version that the lock's key got when that

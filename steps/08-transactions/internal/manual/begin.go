@@ -17,8 +17,8 @@ import (
 
 // The shell has two kinds of transaction: the ordinary one between begin and commit, and manual ones, which
 // the user prepares and commits by name. A manual transaction is never part of the ordinary one. A user who
-// believes otherwise may write one half of a payment in each, and commit only one of them. So this file lets the
-// two overlap only if the ordinary transaction writes nothing.
+// believes otherwise may write one half of a payment in each, and commit only one of them. So the code in this file
+// lets both kinds be open at the same time only if the ordinary transaction writes nothing.
 
 var errInsideBegin = errors.New(`this line would be a second transaction, which the one since "begin" can neither commit nor undo; ` +
 	`to write in another group, type a plain put, or end this transaction first`)
@@ -26,12 +26,12 @@ var errInsideBegin = errors.New(`this line would be a second transaction, which 
 // insideBegin reports whether the user has typed begin, and not yet commit or abort.
 func (c *coordinator) insideBegin() bool { return c.session.Unfinished() != nil }
 
-// sessionWrites reports whether the ordinary (begin ... commit) transaction has writes, or has a failed line that
-// may have been a write.
+// sessionWrites reports whether the ordinary (begin ... commit) transaction has writes, or contains a shell command
+// that failed and may have been a write.
 func (c *coordinator) sessionWrites() bool {
 	tx, isIntact := c.session.Store.(*txn.Tx)
 	if !isIntact {
-		return c.insideBegin() // a line of the transaction has failed, and it may have been a write
+		return c.insideBegin() // a command in the transaction has failed, so assume that it was a write
 	}
 	t := tx.CommitRequest()
 	return len(t.Put) > 0 || len(t.Delete) > 0
@@ -52,8 +52,8 @@ func (c *coordinator) begin(ctx context.Context, args []shell.Word, out io.Write
 	return nil
 }
 
-// plainCommit commits the ordinary transaction. It refuses if that transaction has writes, and a manual
-// transaction that was used since begin is still undecided.
+// plainCommit commits the ordinary (begin ... commit) transaction. It refuses if that transaction has writes, and the
+// user has also worked on a manual two-phase commit since "begin" and left it undecided.
 func (c *coordinator) plainCommit(ctx context.Context, args []shell.Word, out io.Writer) error {
 	for _, t := range c.sorted() {
 		if t.usedSinceBegin && !t.state.isFinal() && c.sessionWrites() {

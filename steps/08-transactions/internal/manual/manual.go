@@ -2,14 +2,14 @@
 
 // Package manual lets a person be the coordinator of a two-phase commit.
 //
-// It adds three verbs to the shell. Each line sends one of the requests of package coordinator:
+// It adds three commands to the shell. Each sends one of the requests that package coordinator would send:
 //
 //	prepare T1 at b put zoe 110 primary a
 //	commit T1 at a put alice 90              the commit point
 //	commit T1 at b
 //
-// Groups trust a coordinator, so its mistakes can split a transaction. The shell therefore
-// remembers the answers, and refuses a line that a coordinator must not send. It never sends the request "forget".
+// Groups trust a coordinator, so its mistakes can commit only part of a transaction. The shell therefore remembers
+// the groups' answers, and refuses a request that a coordinator must not send. It never sends the request "forget".
 package manual
 
 import (
@@ -33,7 +33,7 @@ type Groups interface {
 // coordinator holds the state of the manual transactions in one shell.
 type coordinator struct {
 	groups      Groups
-	byName      map[string]*transaction // the transactions that some group has been asked to prepare
+	byName      map[string]*transaction // the transactions that some group has been asked to prepare, by the name that the user gave them
 	missingKeys map[string]missingKeys  // by transaction name, the keys whose prepare has failed
 
 	session      *txn.ShellSession     // runs the ordinary begin ... commit transactions: see begin.go
@@ -122,8 +122,8 @@ type missingKeys struct {
 	unnamedKey bool     // whether the last prepare was so malformed that its key could not be parsed
 }
 
-// trackMissingKeys updates the transaction's missingKeys after a prepare: it adds the key if the group was not
-// asked to vote on it, and otherwise removes it. It is called whether or not the prepare succeeded.
+// trackMissingKeys updates the transaction's missingKeys after a prepare command. It adds the command's key if the
+// group was not asked to vote on that key, and otherwise removes the key. It is called even if the prepare failed.
 func (c *coordinator) trackMissingKeys(args []shell.Word) {
 	if len(args) == 0 {
 		return
@@ -137,11 +137,11 @@ func (c *coordinator) trackMissingKeys(args []shell.Word) {
 
 	keys := slices.DeleteFunc(c.missingKeys[name].keys, func(key string) bool { return key == r.key })
 	t := c.byName[name]
-	wasAsked := t != nil && reflect.DeepEqual(t.asked[r.group], r.share) // sent by this line or an earlier one
+	wasAsked := t != nil && reflect.DeepEqual(t.asked[r.group], r.share) // whether this prepare was sent to the group, by the current shell command or an earlier one
 	if !wasAsked {
 		keys = append(keys, r.key)
 	}
-	c.missingKeys[name] = missingKeys{keys: keys} // clears unnamedKey: assume that this line corrects the malformed one
+	c.missingKeys[name] = missingKeys{keys: keys} // clears unnamedKey, on the assumption that this prepare corrects the earlier, malformed one
 }
 
 // checkNoMissingKeys returns an error if the prepare of one of the transaction's keys has failed, so that r, the

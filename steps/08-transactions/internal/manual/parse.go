@@ -15,7 +15,7 @@ import (
 // [primary GROUP].
 type request struct {
 	name, group string
-	share       *mvcc.Txn // the group's write and its condition; nil without a put
+	share       *mvcc.Txn // the write that the group is to make, and its version condition; nil if the command has no put
 	key         string    // the key that this request writes
 	primary     string
 }

@@ -22,7 +22,7 @@ type state int
 
 const (
 	undecided state = iota // every group that was asked has voted yes
-	refused                // the primary rejected the commit without logging a vote, so a late duplicate may still commit
+	refused                // the primary rejected the commit without logging an outcome, so a delayed duplicate of that request may still commit
 	unknown                // the primary did not answer the commit, so the outcome is not known
 	committed
 	aborted
@@ -47,13 +47,13 @@ type transaction struct {
 	name    string
 	id      string // the name plus a random suffix, because another shell may have used the same name
 	primary string
-	asked   map[string]*mvcc.Txn // the groups that may have prepared, and what each was sent
+	asked   map[string]*mvcc.Txn // for each group that may have prepared the transaction, the write that it was sent
 	state   state
 
 	usedSinceBegin bool // whether a prepare, commit or abort has named this transaction since the last "begin"
 }
 
-// sendPrepare asks a group to vote. Anything but a yes aborts the transaction.
+// sendPrepare asks a group to prepare its write and vote. A no vote, or an unknown outcome, aborts the transaction.
 func (c *coordinator) sendPrepare(ctx context.Context, r request, out io.Writer) error {
 	t := c.byName[r.name]
 	if t == nil {
@@ -91,7 +91,7 @@ func (c *coordinator) sendPrepare(ctx context.Context, r request, out io.Writer)
 	return nil
 }
 
-// sendCommit asks the primary to decide, or tells another group that the primary has committed.
+// sendCommit asks the transaction's primary group to commit, or tells another group that the primary has committed.
 func (c *coordinator) sendCommit(ctx context.Context, r request, out io.Writer) error {
 	t, err := c.find(r)
 	switch {
@@ -148,7 +148,7 @@ func (c *coordinator) commitAtPrimary(ctx context.Context, r request, t *transac
 	return nil
 }
 
-// sendAbort tells a group that the transaction is aborted, if it can no longer commit.
+// sendAbort tells a group to abort the transaction. It returns an error if the transaction has or may have committed.
 func (c *coordinator) sendAbort(ctx context.Context, r request, out io.Writer) error {
 	t, err := c.find(r)
 	switch {

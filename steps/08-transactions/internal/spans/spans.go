@@ -1,4 +1,4 @@
-// Package spans is an interval tree of key ranges, which finds those that overlap a given range.
+// Package spans is an interval tree: it stores key ranges, and finds the ones that overlap a given range.
 //
 // It is a binary search tree, ordered by where the ranges begin. Each node also stores the greatest end of any
 // range in its subtree. Pseudo-random priorities keep the tree balanced (a treap). It is copy-on-write, like the
@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Span is the keys k with From ≤ k < Before.
+// Span is a half-open key range: the keys k with From ≤ k < Before.
 type Span struct{ From, Before string }
 
 // Key returns the span that holds only key.
@@ -26,7 +26,7 @@ func (s Span) isEmpty() bool { return s.From >= s.Before }
 // Set is a set of spans, each with an owner. It is immutable. The zero Set is empty.
 type Set struct {
 	root  *node
-	added uint64 // how many spans have ever been added
+	added uint64 // how many spans have ever been added; seeds the next node's pseudo-random priority
 }
 
 type entry struct {
@@ -155,8 +155,8 @@ func (n *node) visit(span Span, yield func(string) bool) bool {
 	return n.right.visit(span, yield)
 }
 
-// OfPage returns the span of keys that one page of a scan of r covers. The page lists every key that exists in that
-// span.
+// OfPage returns the key range that one page of a scan of r covers. The page lists every key that exists in that
+// key range.
 func OfPage(r kv.Range, page kv.Page) Span {
 	s := Span{
 		From:   max(r.Prefix, r.After+"\x00"),

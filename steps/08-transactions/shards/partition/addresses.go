@@ -30,7 +30,7 @@ func NewBook(all Groups) *Book {
 }
 
 // Introduce adds seed nodes, URL[,URL...], whose group is not known. The book asks them for the addresses of
-// the others.
+// all other nodes.
 func (b *Book) Introduce(at string) { b.Enter("", at) }
 
 // Nodes adds g to the address book, and returns a function that lists the group's current nodes, each as

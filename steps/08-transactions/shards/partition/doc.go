@@ -4,7 +4,7 @@
 // goes to the group that owns its key, and the groups know nothing of each other until a transaction has keys
 // in two of them: see package coordinator.
 //
-// This package is their client, which sends each key to its group.
+// This package is the groups' client, which sends each request to the group that owns its key.
 // Serve and Book set up a node of a group; the code behind them is below internal/.
 //
 // Each group has the split points in its log, and they can move: see package rebalance.

@@ -77,9 +77,9 @@ func (a *groupRemote) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 	return a.scan(ctx, r, a.remote.Scan)
 }
 
-// scan gets a page by calling the function ask. It checks that, within the keys that the page covers, the group's
-// key range agrees with the client's shard map. If every group's page passes this check, the pages fit together
-// without a gap or an overlap.
+// scan gets a page by calling the function ask. It checks that the group's actual key range agrees with the
+// client's shard map, at least for the keys that the page covers. If every group's page passes this check, the
+// pages fit together without a gap or an overlap.
 func (a *groupRemote) scan(ctx context.Context, r kv.Range, ask func(context.Context, kv.Range) (kv.Page, error)) (kv.Page, error) {
 	var header string
 	page, err := a.send(ctx, func(ctx context.Context) (kv.Page, error) {
@@ -87,7 +87,7 @@ func (a *groupRemote) scan(ctx context.Context, r kv.Range, ask func(context.Con
 		header = envelope.Of(ctx).Share
 		return page, err
 	})
-	if err != nil || header == "" { // a server without a shard map sends no key range
+	if err != nil || header == "" { // a server without a shard map sends no key range, so there is nothing to check
 		return page, err
 	}
 

@@ -12,7 +12,7 @@ import (
 // Group describes one group of nodes and the keys it holds.
 type Group struct {
 	Name string `json:"name"`
-	From string `json:"from"` // its first key; "" for the first group
+	From string `json:"from"` // the group's split point: the lowest key that it holds; "" for the first group
 	At   string `json:"at"`   // where clients reach its nodes: URL[,URL...]
 }
 

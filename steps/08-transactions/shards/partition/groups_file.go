@@ -60,8 +60,8 @@ func (all Groups) checkFields() error {
 // maxName is the most bytes that a group's name may have.
 const maxName = 64
 
-// checkName checks the name of the i-th group. The name becomes part of a directory's name, and some file
-// systems ignore case.
+// checkName validates the name of the i-th group. The name becomes part of a directory's name, so it must have no
+// slashes, and must differ from other names by more than case, which some file systems ignore.
 func (all Groups) checkName(i int) error {
 	name := all[i].Name
 	unfit := func(r rune) bool { return !unicode.IsPrint(r) || r == '/' || r == '\\' }

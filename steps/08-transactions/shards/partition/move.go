@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// ShardMap returns the state of the first group, which knows the shard map and any unfinished move.
+// ShardMap returns the sharding state of the first group, which has the latest shard map and any unfinished move.
 func (c *Client) ShardMap(ctx context.Context) (rebalance.State, error) {
 	first := c.view().groups[0]
 	report, err := c.fetch(ctx, rebalance.Group(first), envelope.PathShardMap)
@@ -22,7 +22,7 @@ func (c *Client) ShardMap(ctx context.Context) (rebalance.State, error) {
 		return rebalance.State{}, fmt.Errorf("the nodes of group %q were started without -group", first.Name)
 	}
 
-	if really := report.ShardMap.Groups[0]; really.Name != first.Name { // the shard map file lists the wrong group first
+	if really := report.ShardMap.Groups[0]; really.Name != first.Name { // the shard map file lists the wrong group first, so ask the real first group
 		if report, err = c.fetch(ctx, really, envelope.PathShardMap); err != nil {
 			return rebalance.State{}, err
 		}
@@ -34,8 +34,8 @@ func (c *Client) ShardMap(ctx context.Context) (rebalance.State, error) {
 // the function progress after each of them. goal.At is needed only for a new group that is not in the client's
 // shard map file.
 //
-// Move may be stopped at any point, by ctx or by the death of its process. The split point then stays where it
-// has got to, and the next request for a frozen key finishes the last small move.
+// Move may be stopped at any point, by ctx or by a crash of the client. The split point then stays where the last small
+// move put it. If a small move is unfinished, the next request for one of its frozen keys finishes it.
 func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.Move)) error {
 	if i := c.file.named(goal.Name); i >= 0 && goal.At == "" {
 		goal.At = c.file[i].At
@@ -77,8 +77,8 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 	}
 }
 
-// checkRunning returns an error if goal is a new group that does not answer. The first group would refuse the
-// plan too, but so slowly that the client would time out without learning why.
+// checkRunning returns an error if the parameter goal names a new group that does not answer. The first group
+// would refuse to plan that move too, but so slowly that the client would time out without learning why.
 func (c *Client) checkRunning(ctx context.Context, sm rebalance.ShardMap, goal Group) error {
 	if _, known := sm.Named(goal.Name); known || goal.At == "" {
 		return nil
@@ -113,8 +113,8 @@ func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
 	}
 }
 
-// errForgotten explains why a group refuses a phase as too late although the first group knows of no later
-// move: some group has lost part of its log, as in a restore.
+// errForgotten is the error for a move that some group refuses as too late, although the first group knows of no later
+// move. The cause is that a group has lost part of its log, as in a restore from a backup.
 var errForgotten = errors.New(`a group has heard of a move that the first group has not; "groups" shows which of them has gone back in time`)
 
 // awaitPhase is like sendPhase, but retries the copy phase once after a timeout. On a slow link, the largest
@@ -128,8 +128,8 @@ func (c *Client) awaitPhase(ctx context.Context, g rebalance.Group, r rebalance.
 	return err
 }
 
-// sendPhase asks g to run a phase. It need not send the Group header, because rebalance.Check refuses a phase
-// that is meant for another group.
+// sendPhase asks group g to run a phase of a move. It need not send the Group header, because rebalance.Check
+// refuses a phase that is meant for another group.
 func (c *Client) sendPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
 	remote, err := c.remote(g)
 	if err != nil {

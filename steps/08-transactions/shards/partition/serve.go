@@ -26,7 +26,7 @@ func Serve(o program.Opened, all *Client, self string) program.Opened {
 
 // MarkCopy tells a node that its directory was restored from a backup; o must come from Serve. If the node becomes
 // leader, its group serves no keys until it has heard from the other groups. The node calls the function unmark
-// when it no longer needs to be told. Until then, the caller must call MarkCopy at every start, before Book.Serve.
+// once it may safely forget the restore. Until then, the caller must call MarkCopy at every start, before Book.Serve.
 func MarkCopy(o program.Opened, unmark func() error) { groupserver.MarkCopy(o, unmark) }
 
 // peers implements groupserver.Peers with a Client, so a node reaches the groups as any client does.

@@ -35,7 +35,7 @@ that it has lost stay lost, so look for its latest directories first.`
 // reportTimeout is how long the shell waits for a group's report when the command can continue without it.
 const reportTimeout = 2 * time.Second
 
-// Verbs returns the shell's verbs for groups.
+// Verbs returns the shell commands for sharding: groups, move and rejoin.
 func (c *Client) Verbs() []shell.Verb {
 	return []shell.Verb{
 		{Name: "groups", Help: "show which keys each group has", Run: c.showGroups},
@@ -147,7 +147,7 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 		return err
 	}
 	c.awaitWarningsCleared(ctx, g)
-	_, unfinished := c.finishMoves(ctx) // an unfinished move may still change the group's key range
+	_, unfinished := c.finishMoves(ctx) // finish any unfinished move first, because it may still change the key range that is printed below
 	s, err := c.fetch(ctx, rebalance.Group(g), envelope.PathShardMap)
 	if err != nil {
 		return err
@@ -161,7 +161,7 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	return unfinished
 }
 
-// describe returns a description of a planned move: its key range, source and destination. It asks the source,
+// describe returns a description of a planned move: its key range, source and destination. It asks the source group,
 // which may have frozen fewer keys than the plan names.
 func (c *Client) describe(ctx context.Context, m rebalance.Move) string {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
@@ -223,7 +223,7 @@ func (c *Client) moveSplitPoint(ctx context.Context, args []shell.Word, out io.W
 		}
 	})
 	if p, ok := errors.AsType[*server.Problem](err); ok && p.Code == server.CodeInvalid {
-		return errors.New(p.Detail) // Detail says what to type instead; the HTTP path and status would only distract
+		return errors.New(p.Detail) // return only Detail, which says what to type instead; the HTTP path and status would distract
 	}
 	if err != nil {
 		return err

@@ -64,8 +64,8 @@ func (c *Client) addressesOf(g rebalance.Group) Group {
 	return Group(g)
 }
 
-// remote returns the connection to g, and dials if there is none. Connections are cached by name and
-// addresses, because a plan that was refused may have given the same name the wrong addresses.
+// remote returns the connection to group g, and dials if there is none. Connections are cached by name and
+// addresses, because an earlier, refused move may have named the same new group with the wrong addresses.
 func (c *Client) remote(g rebalance.Group) (Remote, error) {
 	to := c.addressesOf(g)
 	place := Group{Name: to.Name, At: to.At}

@@ -7,8 +7,8 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// The functions here produce the result of a log entry of this package. An entry is applied (save), recognised as a
-// duplicate (repeat), or rejected (refuse).
+// The methods in this file produce the result of applying one of this package's log entries. The entry either takes
+// effect (Map.save), is recognised as a duplicate (Map.repeat), or is rejected (Map.refuse).
 
 // save stores the group's new state (the parameter next), applies the commands at the same version, and returns success.
 func (m *Map) save(v kv.Version, next State, commands ...kv.Command) kv.Result {

@@ -6,20 +6,20 @@ import (
 )
 
 var (
-	// ErrTooEarly is wrapped when the previous phase has not happened.
+	// ErrTooEarly is wrapped by the error for a phase of a move whose previous phase has not happened.
 	ErrTooEarly = errors.New("too early")
-	// ErrTooLate is wrapped when a later move has begun, or a different plan already has this move's number.
+	// ErrTooLate is wrapped by a phase's error if a later move has begun, or another plan has this move's number.
 	ErrTooLate = errors.New("too late")
 )
 
-// Report is a group's state, as it is sent to other groups and to clients.
+// Report is a group's sharding state, as it is sent to other groups and to clients.
 type Report struct {
 	State
 	Items []Item `json:"items,omitempty"` // the keys that the group is moving, if they were asked for
 
 	// The next two fields are set only if the group has missed a move or belongs to another store: see State.Warning.
 	Keys   int `json:"keys,omitempty"`   // how many keys the group has
-	Strays int `json:"strays,omitempty"` // how many of them a rejoin would quarantine
+	Strays int `json:"strays,omitempty"` // how many of the group's keys a rejoin would quarantine
 }
 
 // Ask fetches the report of a group. If withItems is set, the report includes the keys that are being moved.
@@ -53,8 +53,8 @@ func Check(own State, r Request, ask Ask) (Entry, error) {
 	if own.reached(r.Move, r.Do) {
 		return Entry{Do: r.Do, Move: m}, nil // a duplicate, so applying the entry changes nothing
 	}
-	// Check that the destination is reachable. A move cannot be undone, so the keys would otherwise stay
-	// frozen for as long as the destination is down.
+	// Before freezing keys, check that the destination group is reachable. A move cannot be undone, so the keys
+	// would otherwise stay frozen for as long as the destination is down.
 	if r.Do == Freeze {
 		if _, err := ask(m.Where(Take), false); err != nil {
 			return Entry{}, err
@@ -91,8 +91,8 @@ func checkPlan(own State, r Request, ask Ask) (Entry, error) {
 	return plan, checkKeyRanges(own.ShardMap, m, ask)
 }
 
-// maxPlan limits the size in bytes of an encoded plan. The copy phase transfers the plan along with the keys.
-// If the two together were too large to be read, the keys would stay frozen.
+// maxPlan limits the size in bytes of a move's encoded plan. The copy phase transfers the plan along with the keys.
+// If the two together were too large for the destination group to read, the keys would stay frozen.
 var maxPlan = MaxBytes / 2
 
 // findMove returns move n. If this group has not heard of that move yet, it asks the first group.
@@ -118,7 +118,7 @@ func checkPrevious(m Move, phase Phase, ask Ask) (Entry, error) {
 	return Entry{Do: phase, Move: report.Move, Items: report.Items}, report.expect(m.Number(), previous)
 }
 
-// expect returns an error unless move n is the latest that this group knows of, and has reached the given phase.
+// expect returns an error if this group knows of a move later than n, or has not seen move n reach the given phase.
 func (s State) expect(n int, phase Phase) error {
 	switch {
 	case s.fences(n):

@@ -1,7 +1,7 @@
-// Package addressbook tracks the addresses of each group's nodes, even after they have been replaced.
+// Package addressbook tracks the addresses of each group's nodes, even after nodes have been replaced.
 //
-// It starts with the addresses in the shard map and asks those nodes for the rest. It affects only where a
-// request is sent, never the request's result.
+// It starts with the addresses in the shard map, and asks the nodes there for the others' addresses. It affects
+// only where a request is sent, never the request's result.
 package addressbook
 
 import (
@@ -41,10 +41,10 @@ func Address(at string) (string, error) {
 	case !isHostName(host) || strings.Trim(host, "0123456789.") == "":
 		return "", fmt.Errorf("the host of %.80q must be the name or the IP address of one machine, such as 127.0.0.1 or [::1]", at)
 	}
-	return fmt.Sprintf("%s:%d", host, port), nil // not net.JoinHostPort: package net would bloat the browser playground
+	return fmt.Sprintf("%s:%d", host, port), nil // avoids net.JoinHostPort, because importing package net would bloat the browser playground
 }
 
-// isHostName reports whether host is a name that could be looked up.
+// isHostName reports whether host has the syntax of a DNS name.
 func isHostName(host string) bool {
 	for label := range strings.SplitSeq(host, ".") {
 		rest := strings.TrimFunc(label, func(r rune) bool { return unicode.IsLetter(r) || strings.ContainsRune("0123456789_-", r) })

@@ -41,8 +41,8 @@ func (b *Book) Nodes(group string) []string {
 	return b.known()[group]
 }
 
-// States polls the nodes, and returns the state that each group reports. A follower's report is used only if
-// its leader has not answered: a lagging follower may still report a store that its group has left.
+// States polls the nodes, and returns the sharding state that each group reports. A follower's report is used only if its
+// leader has not answered: a lagging follower may still report the ID of a store that its group no longer belongs to.
 func (b *Book) States(ctx context.Context) []rebalance.State {
 	b.refresh(ctx)
 	b.mu.Lock()
@@ -80,7 +80,7 @@ func (b *Book) poll(ctx context.Context) {
 
 	leaderless := b.known()
 	nodes := slices.Concat(slices.Collect(maps.Values(leaderless))...)
-	delete(leaderless, "") // seed nodes have no group, so there is no leader to wait for: see Enter
+	delete(leaderless, "") // the name "" holds the seed nodes (see Enter), which are not a group, so don't wait for their leader
 	asker := b.introduction()
 	answers := make(chan report, len(nodes))
 	for _, at := range nodes {
@@ -95,7 +95,7 @@ func (b *Book) poll(ctx context.Context) {
 			delete(leaderless, r.Group)
 		}
 	}
-	if ctx.Err() == nil { // after a cancellation, a missing answer does not mean that the node is down
+	if ctx.Err() == nil { // after a cancellation, a missing answer does not mean that the node is down, so ignore such a poll
 		b.lastPoll = time.Now()
 		b.learn(reports)
 		b.learnStore(reports)

@@ -15,43 +15,43 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// Book is an address book of each group's nodes. It starts with the addresses in the shard map, and learns the
-// rest by polling the nodes: see ask.go. A leader's list of its own group's members replaces what was learnt
-// before. Until a leader has answered, any node's list is used. Addresses are never taken from a redirect.
+// Book is an address book of each group's nodes. It starts with the addresses in the shard map, and learns the rest by
+// polling the nodes: see ask.go. When a leader lists its own group's members, that list replaces the addresses learnt
+// for the group. Until a leader has answered, any node's list is used. Addresses are never taken from a redirect.
 //
 // A node persists the addresses that it has learnt in its log: see remember.go. A Book is safe for concurrent use.
 type Book struct {
 	connect Dialer
 	direct  *http.Transport // sends the GET /addresses polls; uses no proxy and follows no redirect
 
-	user          string   // the ID of the user who runs this program (see IdentifyUser); "" serves every user
-	onlyOwn       bool     // whether requests name a user and a store, so that other users' nodes refuse them
-	followedNodes []string // nodes that the user chose explicitly; requests name the user who runs them: see FollowUser
+	user          string   // the ID of the operating-system user who runs this program (see IdentifyUser); if "", no user's requests are refused
+	onlyOwn       bool     // whether our requests carry a user ID and a store ID, so that other users' nodes refuse them
+	followedNodes []string // addresses that the user asked to connect to; our requests carry the ID of the user who runs those nodes: see FollowUser
 
-	warn    func(string)  // reports a group that runs another release (see OnOtherRelease); may be nil
+	warn    func(string)  // logs a warning that a group runs another release of this program (see OnOtherRelease); may be nil
 	history func() string // returns the ID of the node's latest restore from a backup; "" if there was none
 
 	polling  chan struct{} // a semaphore, held while the nodes are being polled
-	lastPoll time.Time     // when the nodes were last polled; guarded by the semaphore above
+	lastPoll time.Time     // when the nodes were last polled; guarded by the semaphore b.polling
 
 	mu         sync.Mutex
 	configured addresses         // addresses from the shard map; never dropped
 	learnt     addresses         // addresses that the nodes have reported
-	alive      map[string]string // for each group, a node that answered the last poll, preferably the leader
-	states     []rebalance.State // the groups' states, from the last poll
-	self       url.Values        // this node's store, group and addresses, sent with each poll; nil in a client
+	alive      map[string]string // for each group, the address of a node that answered the last poll, preferably the leader
+	states     []rebalance.State // the sharding state that each group reported in the last poll
+	self       url.Values        // this node's store ID, group name and group addresses, sent with each poll; nil in a client
 	added      bool              // whether addresses were added since the last poll
 
-	cluster    string          // the protocol version and cluster name that requests carry; "?" until known
+	cluster    string          // the protocol version and cluster name that our requests carry; "?" until known
 	ownAddress string          // the address of the node that owns this book; "" in a client
 	foreign    map[string]bool // the addresses whose last response came from another cluster or user
-	warned     time.Time       // when the last warning about a different release was given
+	warned     time.Time       // when this book last warned that a group runs another release
 
-	sawRestore bool // whether any response has come from a restored group: see historyHeader
+	sawRestore bool // whether any response has come from a group that was restored from a backup: see historyHeader
 
-	store        string            // the store's ID as requests carry it, id=ID; "" until the store is known
-	followedUser string            // the ID of the user who runs the explicitly chosen nodes, if known to differ from ours
-	otherUsers   map[string]string // for each address, the user ID with which the node last refused us; "" if it did not
+	store        string            // the ID of this program's store, in the form id=ID that requests carry; "" until known
+	followedUser string            // the ID of the user who runs the nodes in followedNodes; "" unless it is known to differ from our user's
+	otherUsers   map[string]string // for each address, the ID of the node's user if it refused our last request as another user's; otherwise ""
 }
 
 // addresses maps a group's name to its nodes, each in the canonical form that Address returns.
@@ -67,7 +67,7 @@ func (a addresses) add(group string, nodes ...string) {
 	}
 }
 
-// merge adds all addresses from another such map.
+// merge adds every group's addresses from the parameter other to a.
 func (a addresses) merge(other addresses) {
 	for group, nodes := range other {
 		a.add(group, nodes...)

@@ -18,7 +18,7 @@ const (
 	// clusterHeader is the HTTP header that carries a cluster's name and protocol version: see clusterValue. A
 	// response has this header if the request did.
 	clusterHeader = "Cluster"
-	// anyCluster is what a client sends in that header until it has learnt the cluster's name. No real name can
+	// anyCluster is the value of the header Cluster until a client has learnt the cluster's name. No real name can
 	// equal it, because names are URL-escaped.
 	anyCluster = "?"
 
@@ -43,7 +43,7 @@ func (b *Book) clusterName() string {
 }
 
 // recordResponse records what the headers of a response say about the node at address: its cluster, its user,
-// and whether it was restored.
+// and whether it was restored from a backup.
 func (b *Book) recordResponse(address string, answer http.Header) {
 	names := answer.Values(clusterHeader)
 
@@ -68,8 +68,8 @@ func (b *Book) Foreign(address string) bool {
 	return b.foreign[address]
 }
 
-// Wrap returns a transport that names the cluster in a header of each request. If IdentifyUser asked for it, the
-// transport also names the user and the store. It records in the book what each response's headers say about the node.
+// Wrap returns a transport that adds the cluster's name to each request's headers, and also the user ID and store ID
+// if IdentifyUser has set onlyOwn. The transport records in the book what each response's headers say about the node.
 func (b *Book) Wrap(t http.RoundTripper) http.RoundTripper { return clusterTransport{t, b} }
 
 type clusterTransport struct {
@@ -77,7 +77,7 @@ type clusterTransport struct {
 	book  *Book
 }
 
-// CloseIdleConnections passes http.Client's call on to the wrapped transport.
+// CloseIdleConnections closes the idle connections of the wrapped transport. An http.Client calls this method.
 func (t clusterTransport) CloseIdleConnections() {
 	(&http.Client{Transport: t.inner}).CloseIdleConnections()
 }

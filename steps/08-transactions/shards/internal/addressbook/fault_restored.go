@@ -7,8 +7,8 @@ package addressbook
 // in its log, it would find the original's b, and would send writes there.
 //
 // So a restored group ignores the addresses in logged shard maps, and so does any client or node that has had
-// a response from it. Addresses then come only from shard map files, from the operator who adds a group, and
-// from running nodes: every group introduces itself (introduce.go).
+// a response from that group. Addresses then come only from shard map files, from the operator who adds a group, and
+// from running nodes, which send their own group's addresses with every poll (introduce.go).
 
 // historyHeader is the HTTP header that marks a response as coming from a group that was restored from a backup.
 // Its value is the group's history ID, which changes with every restore. It is sent only if the request has the
@@ -20,7 +20,7 @@ const historyHeader = "History"
 // with an empty directory learns that ID only later. IdentifyHistory must be called before b is used.
 func (b *Book) IdentifyHistory(history func() string) { b.history = history }
 
-// EnterLogged adds a group's addresses, as Enter does, when they come from a group's log. It ignores them if this node,
+// EnterLogged adds a group's addresses that were read from a logged shard map. It ignores them if this node,
 // or any node that has answered it, was restored from a backup: the addresses may belong to the original store.
 func (b *Book) EnterLogged(group, urls string) {
 	b.mu.Lock()

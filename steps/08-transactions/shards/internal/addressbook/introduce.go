@@ -14,9 +14,9 @@ import (
 // askerHeader identifies the node that sends a poll: store=ID&group=NAME&at=HOST:PORT&at=...
 const askerHeader = "Asker"
 
-// setIntroduction sets the header Asker, with which this node tells the nodes that it polls where its group is. The
-// header lists the members in this node's report (the parameter own), and then any other nodes of its group that
-// are in the book.
+// setIntroduction sets the value of the HTTP header Asker, which gives this group's addresses to the nodes that
+// we poll. The header lists the members in this node's report (the parameter own), and then any other nodes of
+// its group that are in the book.
 func (b *Book) setIntroduction(own report) {
 	at := addresses{}
 	at.add(own.Group, own.members()...)

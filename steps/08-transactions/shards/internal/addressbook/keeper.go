@@ -15,7 +15,7 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// A client's Book only polls. A node's Book also has a keeper, which answers the polls of others (report.go)
+// A client's Book only polls the nodes. A node's Book also has a keeper, which answers other books' polls (report.go)
 // and refreshes the book in a background loop. One iteration of that loop is called a round.
 
 // roundEvery is the pause between two rounds of the background refresh.
@@ -27,9 +27,9 @@ type Host struct {
 	Node  *store.Node // may be used only on the node's event loop
 	Store *api.Store
 
-	// State returns the group's state, as far as the node knows.
+	// State returns the group's sharding state, as far as the node knows.
 	State func(context.Context) rebalance.State
-	// Compare checks the group's state against the other groups, and is called once in every round of the
+	// Compare checks the group's sharding state against that of the other groups, and is called once in every round of the
 	// background refresh. If the node is the leader, Compare must call Book.States, because that poll is also
 	// how the book learns the other nodes' addresses.
 	Compare func(ctx context.Context, leads bool)
@@ -42,7 +42,7 @@ type keeper struct {
 	loadedVersion kv.Version // the version of the saved address list that was last loaded into the book
 }
 
-// Serve attaches b to the node h, and refreshes it in the background until the returned server is closed. The
+// Serve attaches b to the node h, and refreshes b in the background until the returned server is closed. The
 // node then answers GET /addresses, and refuses requests for another cluster or user.
 func (b *Book) Serve(o program.Opened, h Host) program.Opened {
 	k := &keeper{Host: h, book: b}
@@ -82,7 +82,7 @@ func (k *keeper) startRounds() (stop func()) {
 }
 
 // round refreshes the address book once. It loads the addresses that are saved in the group's log. A leader then
-// polls the other nodes, and saves any changes (remember.go). If anything fails, the next call tries again.
+// polls the other nodes, and saves any changed addresses (remember.go). If anything fails, the next call tries again.
 func (k *keeper) round(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*reportTimeout)
 	defer cancel()

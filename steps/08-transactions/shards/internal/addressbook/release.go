@@ -18,7 +18,7 @@ import (
 // Groups that run different releases refuse each other's requests, by the same means as the nodes of one
 // group: the protocol version is prefixed to the cluster's name, and every release compares cluster names.
 //
-// A client need not know the version. It either names no cluster, or repeats the value that the first node sent it.
+// A client need not know the protocol version. It names no cluster, or copies the header Cluster of its first response.
 
 // warnEvery is the minimum interval between two warnings that a group runs a different release of this program.
 const warnEvery = time.Minute
@@ -54,8 +54,8 @@ func (b *Book) refuseOtherRelease(address string) *server.Problem {
 	return p
 }
 
-// explainOtherRelease replaces the error in resp, if a node of another release has refused r. An older release
-// may not know about protocol versions, and would report a wrong cluster name instead.
+// explainOtherRelease replaces the error message in resp, if a node that runs another release has refused request r. An
+// older release may not know about protocol versions, so its own message would wrongly blame the cluster name.
 func (b *Book) explainOtherRelease(r *http.Request, resp *http.Response) {
 	refused := resp.StatusCode == http.StatusServiceUnavailable
 	if !refused || !isOtherRelease(r.Header.Get(clusterHeader), resp.Header.Get(clusterHeader)) {

@@ -25,16 +25,16 @@ import (
 // request is meant for. A response has it only if the node belongs to another user, and has refused the request.
 const userHeader = "User"
 
-// storeHeader carries the identity of the sender's store, as id=ID. The ID may be empty: see rebalance.ShardMap.
+// storeHeader is the HTTP header for the ID of the sender's store, as id=ID. The ID may be empty: see rebalance.ShardMap.
 const storeHeader = "Store"
 
-// IdentifyUser sets the user who runs this program. If onlyOwn is true, requests are meant only for that
-// user's nodes, and for nodes of the same store. It must be called before b is used.
+// IdentifyUser sets the ID of the operating-system user who runs this program. If onlyOwn is true, our requests are
+// served only by that user's nodes, and by nodes of our own store. IdentifyUser must be called before b is used.
 func (b *Book) IdentifyUser(user string, onlyOwn bool) { b.user, b.onlyOwn = user, onlyOwn }
 
-// FollowUser makes requests name the user who runs the nodes at urls, URL[,URL...], instead of the user who
-// runs this program. Somebody who connects to those nodes explicitly wants their store, but should still not
-// reach a third user's nodes. It must be called before b is used.
+// FollowUser makes our requests carry the ID of the user who runs the nodes at urls, URL[,URL...], instead of
+// the user who runs this program. Somebody who explicitly connects to another user's nodes wants that user's
+// store, but should still not reach a third user's nodes. It must be called before b is used.
 func (b *Book) FollowUser(urls string) {
 	for _, at := range saved.List(urls) {
 		if address, err := Address(at); err == nil {

@@ -19,10 +19,10 @@ import (
 // Store. It is stored in the context, because those methods do not get the HTTP request.
 type requestInfo struct {
 	group          string // the group that the request is meant for; "" if it names none
-	forOneKey      bool   // whether the request is a plain read or write of one key
-	expectsAllKeys bool   // whether the client knows nothing of groups: see checkComplete
+	forOneKey      bool   // whether the request reads or writes one key, outside any transaction or read snapshot
+	expectsAllKeys bool   // whether the client knows nothing of groups, and so expects a scan to return every group's keys
 	replyHeader    http.Header
-	notifyWaiting  func(why string) // tells the client which lock blocks it: see waitNotifier
+	notifyWaiting  func(why string) // sends the client an interim response that describes the lock that blocks its request
 }
 
 type requestInfoKey struct{}
@@ -34,10 +34,10 @@ func requestInfoOf(ctx context.Context) requestInfo {
 	return requestInfo{replyHeader: http.Header{}, notifyWaiting: func(string) {}}
 }
 
-// waitNotifier returns a function that tells the client of r why its request is blocked, in an interim
-// response (HTTP 102). The function does nothing unless the request has asked for this with
-// envelope.WaitingHeader, because some clients take any response for the final one. It also does nothing for a
-// pipelined request, which has no connection of its own.
+// waitNotifier returns a function that tells the client of r why its request is blocked, in an interim response
+// (HTTP 102). The function does nothing unless the request has asked for this with envelope.WaitingHeader,
+// because some clients mistake an interim response for the final one. It also does nothing for a pipelined
+// request, which has no connection of its own.
 func waitNotifier(w http.ResponseWriter, r *http.Request) func(why string) {
 	return func(why string) {
 		if _, hasConnection := w.(http.Hijacker); hasConnection && r.Header.Get(envelope.WaitingHeader) != "" {
@@ -73,8 +73,8 @@ func (s *Store) route(inner http.Handler) http.Handler {
 }
 
 // admit runs the checks that come before any request is served: the request must be meant for this group, and
-// the group must have a shard map. If this node was restored from a backup and has not logged that yet, admit logs
-// it. On its first call, admit also compares this group's state with the other groups.
+// the group must have a shard map. If this node was restored from a backup, admit first records the restore in the
+// group's log. On its first call, admit also asks the other groups whether this group has missed a move of keys.
 func (s *Store) admit(ctx context.Context) error {
 	if meant := requestInfoOf(ctx).group; meant != "" && s.name != "" && meant != s.name {
 		return misdirected("this is group %q, not group %.80q; correct the shard map file", s.name, meant)
@@ -98,7 +98,7 @@ func (s *Store) awaitKeys(ctx context.Context, state rebalance.State, need mvcc.
 	switch {
 	case state.Waiting:
 		return s.endWait(ctx)
-	case state.Disputes(need), state.Waits(need) && state.Warning() != "": // a group that has missed a move cannot finish this one
+	case state.Disputes(need), state.Waits(need) && state.Warning() != "": // don't wait for a frozen key if this group has missed an earlier move, because it cannot finish the current move
 		return misconfigured("%s", state.Warning())
 	case !state.Owns(need):
 		return s.refuse(ctx, state, need)
@@ -109,7 +109,7 @@ func (s *Store) awaitKeys(ctx context.Context, state rebalance.State, need mvcc.
 	}
 }
 
-// setShareHeader adds envelope.ShareHeader to the response to a scan. It gives this group's key range, and the
+// setShareHeader adds envelope.ShareHeader to a scan's response. The header gives this group's key range, and the
 // name of the next group.
 func setShareHeader(ctx context.Context, state rebalance.State) {
 	if !state.Joined() {

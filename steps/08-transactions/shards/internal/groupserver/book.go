@@ -12,14 +12,14 @@ import (
 )
 
 // ServeBook attaches the address book to node n, which belongs to the named group; o must come from Serve. From
-// then on, the node compares its group's state with the other groups in the background, and passes each new warning
+// then on, the node checks in the background whether its group has missed a move of keys, and passes each new warning
 // to the function warn.
 func ServeBook(o program.Opened, book *addressbook.Book, n *store.Node, group string, warn func(string)) program.Opened {
 	s := o.Store.(*Store)
 	s.book = book
 
 	state := func(ctx context.Context) rebalance.State {
-		state, _ := s.localState(ctx) // on an error the state is empty, like that of a node without data
+		state, _ := s.localState(ctx) // ignore the error: the state is then empty, like that of a node without data
 		return state
 	}
 	logged := ""

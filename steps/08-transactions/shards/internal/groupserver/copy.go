@@ -12,19 +12,19 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// maxCopy is the timeout for the copy phase of a move. The largest copy needs 11 s at 128 KiB/s.
+// maxCopy is the timeout for the copy phase of a move. The largest move needs 11 s on a slow link of 128 KiB/s.
 const maxCopy = time.Minute
 
-// copier runs the copy phase of a move, which fetches up to 1.4 MB from the source. On a slow link, that takes
-// longer than the timeout of the mover's request. If the copy were cancelled with its request, every retry
+// copier runs the copy phase of a move, which fetches up to 1.4 MB from the source group. On a slow link, that takes
+// longer than the timeout of the client's request. If the copy were cancelled with its request, every retry
 // would start from zero, and the keys would stay frozen. So the copy runs in its own goroutine, and a retry
 // waits for the copy that is in progress.
 type copier struct {
 	mu      sync.Mutex
-	running *runningCopy // nil if there is none
+	running *runningCopy // the copy that is in progress; nil if there is none
 }
 
-// runningCopy is one run of the copy phase. Its result may be read once done is closed.
+// runningCopy is one run of a move's copy phase. Its version and err may be read once the channel done is closed.
 type runningCopy struct {
 	move    int
 	done    chan struct{}

@@ -17,14 +17,14 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// A group that was restored from a backup may have forgotten a move, and only the other groups can tell it so:
-// see rebalance/fault_restored_missed.go. The group logs what it learns from them as State.Missed. That field
-// stays set until an operator lets the group rejoin, or until it proves wrong and is withdrawn.
+// A group that was restored from a backup may have forgotten a move of keys, and only the other groups can tell it so:
+// see rebalance/fault_restored_missed.go. The group logs the forgotten move in State.Missed. That field
+// stays set until an operator lets the group rejoin, or until a later comparison shows that nothing was missed.
 
-// compare asks the other groups which moves and phases they know of, and logs whatever this group has missed. Every
-// node calls it before its first request, and a leader keeps calling it. It does not wait for groups that do not
-// answer; otherwise no group could start while another is down. Only a group that knows that it was restored waits
-// for them: see fault_restored_wait.go.
+// compare asks the other groups which moves of keys they know of, and logs any move or phase that this group has
+// missed. Every node calls it before serving its first request, and a leader keeps calling it. It does not wait
+// for groups that do not answer; otherwise no group could start while another is down. Only a group that knows
+// that it was restored waits for them: see fault_restored_wait.go.
 func (s *Store) compare(ctx context.Context) error {
 	if s.book == nil {
 		return nil
@@ -33,7 +33,7 @@ func (s *Store) compare(ctx context.Context) error {
 	defer cancel()
 
 	others := s.book.States(ctx)
-	if err := ctx.Err(); err != nil { // after a cancellation, a missing answer says nothing about a group
+	if err := ctx.Err(); err != nil { // after a cancellation, a missing answer says nothing about a group, so don't compare
 		return err
 	}
 	own, err := s.localState(ctx)
@@ -41,8 +41,8 @@ func (s *Store) compare(ctx context.Context) error {
 		return err
 	}
 
-	// This first comparison is only a hint, because it may use stale states: a follower may have answered for
-	// its group, and this node may be behind too.
+	// This first comparison is only a hint, so logIfConfirmed repeats it before logging anything. The states may
+	// be stale: a follower may have answered for another group, and this node may be behind too.
 	suspected, mayBeDue := rebalance.Compare(own, others)
 	if suspected.Withdraw {
 		others = s.latestStates(ctx, own, others)
@@ -78,7 +78,7 @@ func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, 
 	return err
 }
 
-// latestStates fetches the given states of other groups again, this time from each group's leader. It leaves out
+// latestStates fetches a fresh state for each group in the parameter others, from that group's leader. It leaves out
 // the groups that do not answer.
 func (s *Store) latestStates(ctx context.Context, own rebalance.State, others []rebalance.State) (latest []rebalance.State) {
 	for _, other := range others {
@@ -108,8 +108,8 @@ func (s *Store) hasStopped(ctx context.Context, g rebalance.Group) bool {
 // stoppedTimeout is how long hasStopped waits for a group's nodes to refuse its connections.
 const stoppedTimeout = 250 * time.Millisecond
 
-// askIfRunning returns an Ask that calls s.ask, but fails at once if the group has stopped. The operator then
-// learns which group is down, instead of getting a timeout.
+// askIfRunning returns a function that fetches a group's report, but fails at once if the group has stopped. The
+// operator then learns which group is down, instead of getting a timeout.
 func (s *Store) askIfRunning(ctx context.Context) rebalance.Ask {
 	return func(g rebalance.Group, withItems bool) (rebalance.Report, error) {
 		if s.hasStopped(ctx, g) {
@@ -120,7 +120,7 @@ func (s *Store) askIfRunning(ctx context.Context) rebalance.Ask {
 }
 
 // serveRejoin handles POST /rejoin. It makes this group catch up with the moves that it has missed, even if that
-// changes its key range. Its signature is that of a server.Change.
+// changes its key range. It has the signature of a server.Change handler.
 func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte) (kv.Version, error) {
 	const form = `rejoin: it must look like {"group": "b"}, with the name of this group`
 	var q envelope.RejoinRequest
@@ -152,8 +152,8 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 		return 0, err
 	}
 	r, err := s.logChange(ctx, entry.Record())
-	// State.Missed holds only one disagreement. Now that it is cleared, look for another, such as a group of a
-	// different store.
+	// State.Missed holds only one disagreement with another group. The entry has cleared it, so compare again to find
+	// any further disagreement, such as a group that belongs to a different store.
 	if err == nil && entry.Withdraw {
 		err = s.compare(ctx)
 	}

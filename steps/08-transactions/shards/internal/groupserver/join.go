@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/08-transactions/shards/rebalance"
 )
 
-// join makes sure that this group's log holds its name and a shard map, and logs them if it does not. The
+// join makes sure that this group's log holds the group's name and a shard map, and appends them if it does not. The
 // group serves no request until join has succeeded.
 func (s *Store) join(ctx context.Context) error {
 	if s.name == "" || s.joined.Load() {
@@ -36,7 +36,7 @@ func (s *Store) join(ctx context.Context) error {
 		return err
 	}
 	if s.book != nil {
-		s.book.IdentifyStore(state) // must precede s.compare: another user's nodes answer only requests that name their store
+		s.book.IdentifyStore(state) // must precede s.compare, because another user's nodes answer our polls only if those carry their store's ID
 	}
 	s.joined.Store(true)
 	return nil
@@ -65,10 +65,10 @@ func (s *Store) logShardMap(ctx context.Context) (rebalance.State, error) {
 
 // findShardMap returns the shard map for a group that has none.
 //
-// The shard map file may be older or newer than the store. If it gave this group keys that another group's log
-// claims, both would serve them. So only the first group logs the file's shard map, which creates the store,
-// and the others fetch theirs from the first group. If a group does not answer, the request fails, and the
-// next request tries again.
+// The shard map file may differ from the map in the groups' logs. If the file gave this group keys that another
+// group's log claims, both groups would serve them. So only the first group logs the file's shard map, which
+// creates the store, and the others fetch theirs from the first group. If a group does not answer, the request
+// fails, and the next request tries again.
 func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 	file := s.peers.File()
 	if file.Groups[0].Name == s.name {
@@ -88,8 +88,8 @@ func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 	return file, unavailable("group %q has no shard map yet; start group %q, with -group: %v", s.name, file.Groups[0].Name, err)
 }
 
-// latestOfOthers returns the latest shard map that the other groups have. They may have one if the first group has
-// lost its disks. If none has any, it returns the parameter file, the shard map from the shard map file.
+// latestOfOthers runs at the first group, and returns the latest shard map that any other group has, in case the first
+// group has lost its disks. If no group has one, it returns the parameter file, the map from the shard map file.
 //
 // A group that is not running counts as having no shard map; otherwise the first group could not start alone. So starting
 // the first group on empty disks while the others are stopped creates a second store. Store.compare detects that later.
@@ -110,7 +110,7 @@ func (s *Store) latestOfOthers(ctx context.Context, file rebalance.ShardMap) (re
 	return latest, nil
 }
 
-// fetchIfSameUser asks g for the report at path, but fails at once if another user's nodes are running at its
+// fetchIfSameUser asks group g for the report at path, but fails at once if another user's nodes are running at g's
 // addresses. Fetch would keep retrying those nodes, and this node's client would time out without learning
 // why.
 func (s *Store) fetchIfSameUser(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error) {
@@ -122,13 +122,13 @@ func (s *Store) fetchIfSameUser(ctx context.Context, g rebalance.Group, path str
 	return s.peers.Fetch(ctx, g, path)
 }
 
-// checkStrays returns an error if this group stores a key that j assigns to another group, because no client
-// could reach that key afterwards.
+// checkStrays returns an error if this group stores a key that the shard map in j assigns to another group,
+// because no client could reach that key once j was logged.
 func (s *Store) checkStrays(ctx context.Context, j rebalance.Join) error {
 	var key string
 	var found bool
 	err := s.View(ctx, func(m *machine.Machine) {
-		if !rebalance.In(m.Map).Joined() { // a concurrent request may have logged a Join already
+		if !rebalance.In(m.Map).Joined() { // skip the check if a concurrent request has already logged a shard map
 			key, found = m.Map.(*rebalance.Map).Stray(j)
 		}
 	})
@@ -146,7 +146,7 @@ func misconfigured(format string, args ...any) error {
 }
 
 // unavailable returns a 503 error, which makes the client retry. Format another group's error with %v, not %w:
-// its status describes our request to that group, and must not become the status of our client's request.
+// that error's HTTP status describes our request to that group, and must not become the status of our client's request.
 func unavailable(format string, args ...any) error {
 	return server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "%s", fmt.Sprintf(format, args...))
 }

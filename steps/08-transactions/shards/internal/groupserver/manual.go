@@ -44,8 +44,8 @@ func (s *Store) endManually(ctx context.Context, q machine.Request, p twophase.R
 			return answer.Result, err
 		}
 
-		// The transaction is not prepared here, so there is no primary to ask. If a prepare gets into the log
-		// first, the entry is deferred, and the loop checks again.
+		// The transaction is not prepared here, so there is no primary to ask. Mark the entry as unasked: if a prepare
+		// gets into the log first, the state machine defers the marked entry, and this loop checks again.
 		answer, err := s.Write(ctx, machine.Request{Change: twophase.MarkUnasked(q.Change)})
 		if err != nil || !twophase.WasDeferred(answer.Result) {
 			return answer.Result, err
@@ -53,8 +53,8 @@ func (s *Store) endManually(ctx context.Context, q machine.Request, p twophase.R
 	}
 }
 
-// checkOutcome returns an error if p contradicts the outcome of the prepared transaction at its primary.
-// Asking for the outcome aborts the transaction there, unless it has already committed.
+// checkOutcome returns an error if the request p contradicts the outcome of the prepared transaction at its
+// primary group. Asking for the outcome aborts the transaction there, unless it has already committed.
 func (s *Store) checkOutcome(ctx context.Context, p, prepared twophase.Request) error {
 	primary, err := s.posterOf(ctx, prepared.Primary)
 	var told outcome
@@ -84,8 +84,8 @@ func (o *outcome) Post(_ context.Context, _ string, what any) (kv.Version, error
 	return 0, nil
 }
 
-// explainRefusal returns the error for p, which was refused because of an earlier request with the same
-// transaction ID. It reads the local state only to choose the message, so it ignores errors from that read.
+// explainRefusal returns the error for the two-phase commit request p, refused because of an earlier request with
+// the same transaction ID. It reads the local state only to choose the message, so it ignores errors from that read.
 func (s *Store) explainRefusal(ctx context.Context, p twophase.Request) error {
 	switch {
 	case p.Do == twophase.Release:

@@ -11,12 +11,12 @@ import (
 	"zeyrho/steps/08-transactions/twophase/coordinator"
 )
 
-// Peers is how a node reaches all groups, including its own.
+// Peers gives a node the shard map, and sends its requests to any group, including its own.
 //
 // The shard map says which group has which keys, and every move makes a new one. The initial one is in the
 // shard map file that the node was started with.
 type Peers interface {
-	// File returns the shard map in the shard map file, with the number 0.
+	// File returns the shard map from the shard map file, with ShardMap.Number set to 0.
 	File() rebalance.ShardMap
 	// CheckAsFile returns an error if sm breaks the rules for a shard map file, such as unique names and addresses.
 	CheckAsFile(sm rebalance.ShardMap) error
@@ -34,7 +34,7 @@ type Peers interface {
 	SendPhase(ctx context.Context, g rebalance.Group, r rebalance.Request) error
 }
 
-// Peer is a group, with a client that sends it requests of two-phase commit.
+// Peer pairs a group with a client that sends two-phase commit requests to that group.
 type Peer struct {
 	Group  rebalance.Group
 	Poster coordinator.Poster
@@ -65,7 +65,7 @@ func (s *Store) viewWith(ctx context.Context, name string) (View, error) {
 	if err != nil {
 		return nil, err
 	}
-	if latest := report.Move; latest.Number() > 0 { // even an unfinished move has the right groups, in the right order
+	if latest := report.Move; latest.Number() > 0 { // use the move's new shard map even if the move is unfinished: it already lists the right groups in the right order
 		err = s.peers.Adopt(latest.ShardMap)
 	}
 	return s.peers.View(), err

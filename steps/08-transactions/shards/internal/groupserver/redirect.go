@@ -19,14 +19,14 @@ import (
 // CodeOther is the error code for a request whose keys belong to another group.
 const CodeOther server.Code = "other-group"
 
-// refuse returns the answer to a request that needs keys of another group.
+// refuse returns the redirect or error for a request that needs keys of another group.
 //
 // Only a plain request for one key is redirected. A transaction or a snapshot read is not, because its read
 // timestamp would mean something else in another group. A request that names its group is not redirected
 // either. Its client has a shard map, and must learn that this map is out of date.
 func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn) error {
 	x := requestInfoOf(ctx)
-	x.replyHeader.Del("Position") // this group's log position would mean nothing to the other group
+	x.replyHeader.Del("Position") // remove this group's log position from the response, because it would mean nothing to the other group
 	x.replyHeader.Del("At")
 
 	share := state.ShardMap.Share(state.Group)

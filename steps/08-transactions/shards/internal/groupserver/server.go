@@ -21,17 +21,17 @@ import (
 // Store wraps a wire.Store. A request for a locked key waits for the lock, so clients need not know about
 // two-phase commit.
 //
-// A write calls the wire.Store's method, and retries it if its entry was deferred. A read calls ReadView
-// instead of Get or Scan, because it must check the locks in the same view in which it reads.
+// A write calls the wire.Store's method, and retries if a lock or a move made its log entry a no-op. A read calls
+// ReadView instead of Get or Scan, because it must check the locks and read the keys in the same version of the map.
 type Store struct {
 	*wire.Store
-	book  *addressbook.Book // knows which nodes are alive; nil until ServeBook
+	book  *addressbook.Book // the address book, which also knows which nodes are alive; nil until ServeBook is called
 	peers Peers             // the client for all groups, including this one
 	name  string            // the name of this node's group; "" if it is the only group
 
-	joined    atomic.Bool // whether this node has seen the shard map in its log
+	joined    atomic.Bool // whether this node has found its group's name and a shard map in the log
 	compared  atomic.Bool // whether this node has asked the other groups if its group has missed a move
-	finishing atomic.Bool // whether some request is already finishing an abandoned move
+	finishing atomic.Bool // whether some request is already finishing a move of keys that its client has abandoned
 	copier    copier
 
 	unmarkRestored atomic.Pointer[func() error] // non-nil while this node is flagged as restored from a backup: see MarkCopy
@@ -78,7 +78,7 @@ func (s *Store) Get(ctx context.Context, key string) (kv.Item, error) {
 			it = v.Get(key)
 		}
 	})
-	if err != nil && isPinned(ctx) { // if another group owns the key, say so instead: the read timestamp may be that group's too
+	if err != nil && isPinned(ctx) { // if another group owns the key, return that error instead, because the read timestamp may come from that group too
 		if state, unknown := s.localState(ctx); unknown == nil && !state.Owns(need) {
 			err = s.refuse(ctx, state, need)
 		}
@@ -107,7 +107,7 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 // Txn handles POST /txn.
 func (s *Store) Txn(ctx context.Context, id session.Identity, body []byte) (kv.Version, error) {
 	if err := s.admit(ctx); err != nil {
-		_, invalid := mvcc.Parse(body) // report an invalid body first, because a retry could not succeed
+		_, invalid := mvcc.Parse(body) // if the body is also invalid, report that instead of err, because no retry could succeed
 		return 0, cmp.Or(wire.ParseProblem(invalid), err)
 	}
 
@@ -129,7 +129,7 @@ func (s *Store) Txn(ctx context.Context, id session.Identity, body []byte) (kv.V
 // keys. That function must pass the keys that it needs to the callback free, and discard its result if the callback
 // returns false. (The keys cannot be a parameter: a scan knows how far its page reaches only when it has read it.)
 //
-// Here and below, an mvcc.Txn only names keys. Its versions and values do not matter.
+// In this function and the following ones, an mvcc.Txn only lists keys. Its versions and values do not matter.
 func (s *Store) readWhenFree(ctx context.Context, read func(v mvcc.View, free func(mvcc.Txn) bool)) error {
 	if err := s.admit(ctx); err != nil {
 		return err

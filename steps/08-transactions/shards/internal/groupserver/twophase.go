@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// serveTwoPhase handles POST /part, a request of two-phase commit. Its signature is that of a server.Change.
+// serveTwoPhase handles POST /part, a request of two-phase commit. It has the signature of a server.Change handler.
 func (s *Store) serveTwoPhase(ctx context.Context, id session.Identity, body []byte) (kv.Version, error) {
 	p, err := twophase.Parse(body)
 	if err != nil {
@@ -50,8 +50,8 @@ func (s *Store) serveTwoPhase(ctx context.Context, id session.Identity, body []b
 		return r.Version, err
 	}
 
-	// The version tells two kinds of conflict apart. It is 0 if a condition on the keys failed. If an existing
-	// transaction record caused the refusal, it is that record's version.
+	// There are two kinds of conflict, so r.Version chooses the error message. It is 0 if a condition on the keys
+	// failed. If an existing transaction record caused the refusal, r.Version is that record's version.
 	if lostToRecord := r.Version > 0 || p.Do == twophase.Release; lostToRecord {
 		return r.Version, s.explainRefusal(ctx, p)
 	}
@@ -75,8 +75,8 @@ func (s *Store) logRequest(ctx context.Context, q machine.Request, p twophase.Re
 	return s.writeWhenFree(ctx, write, p.Share)
 }
 
-// checkPrimary returns an error unless the primary of the prepare p comes before this group in key order. If
-// two groups were each other's primary, neither would decide.
+// checkPrimary returns an error if the primary group of the prepare p does not come before this group in key order. If
+// two groups were each other's primary, neither would decide the transaction.
 func (s *Store) checkPrimary(ctx context.Context, p twophase.Request) error {
 	v, err := s.viewWith(ctx, p.Primary)
 	if err != nil {
