@@ -12,8 +12,8 @@ import (
 )
 
 // A request is in flight from when it enters the queue until it is withdrawn, refused or applied.
-// The functions here keep count, so that DoOnce never says "it did not happen" about a retry whose
-// original may still be applied.
+// The functions here count each request's tries that are in flight, so that DoOnce never says "it did not
+// happen" about a retry whose original may still be applied.
 
 // enqueue adds j to the queue, unless the queue is full.
 func (s *Store) enqueue(j *job) (*queue.Place[*job], error) {
@@ -69,7 +69,7 @@ func (s *Store) refuse(late []*job) {
 	}
 }
 
-// countInFlight adds 1 or -1 to the count of in-flight tries of j's request. A request without a session
+// countInFlight adjusts, by 1 or -1, the number of tries of j's request that are in flight. A request without a session
 // and sequence number is not counted.
 func (s *Store) countInFlight(j *job, by int) {
 	id := j.request.Identity
@@ -84,7 +84,7 @@ func (s *Store) countInFlight(j *job, by int) {
 	}
 }
 
-// isInFlight reports whether the request or a duplicate is queued or being written.
+// isInFlight reports whether any try of the request with this identity is queued or being written.
 func (s *Store) isInFlight(id session.Identity) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

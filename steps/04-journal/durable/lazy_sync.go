@@ -13,7 +13,7 @@ import (
 func (s *Store) waitForRequests(ctx context.Context) bool {
 	for {
 		select {
-		case <-s.syncDue: // checked first, because the select below chooses at random
+		case <-s.syncDue: // a sync that is due comes first: the select below would choose at random between it and the queue
 			s.lazySync()
 		default:
 		}
@@ -36,7 +36,7 @@ func (s *Store) scheduleLazySync() {
 	}
 }
 
-// lazySync syncs the commits since the last sync.
+// lazySync performs the sync that SyncEvery has deferred. It covers all commits since the previous sync.
 func (s *Store) lazySync() {
 	s.syncDue = nil
 	s.stopIfFailed(s.engine.Sync())

@@ -12,7 +12,7 @@ import (
 // Config configures an Engine. A zero field means the default.
 type Config struct {
 	Sessions    int    // how many sessions a new store remembers; default 10,000
-	Incarnation string // part of every session's name in a new store; random by default
+	Incarnation string // the prefix of all session names in a new store, which tells them from another store's; random by default
 	// Lazy makes Commit write without syncing, so the caller must call Sync. A power
 	// failure may lose writes that were acknowledged since the last Sync, newest first.
 	Lazy    bool
@@ -95,5 +95,5 @@ func (e *Engine) initSettings() error {
 	return e.journal.Sync()
 }
 
-// Found returns what OpenEngine found in the journal.
+// Found returns the recovery report: what OpenEngine found in the journal, and any partial write that it truncated.
 func (e *Engine) Found() journal.Recovery { return e.found }

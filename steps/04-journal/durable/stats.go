@@ -43,13 +43,13 @@ func (m *stateMachine) Apply(index uint64, r machine.Request) machine.Answer {
 	return m.Machine.Apply(index, r)
 }
 
-// progress is a copy of the journal's counters that any goroutine may read.
+// progress holds a copy of the journal's last synced index and its number of syncs, for any goroutine to read.
 type progress struct {
 	mu    sync.Mutex
 	stats Stats // only the fields Synced and Syncs are set
 }
 
-// update copies the counters of j. Only the journal's goroutine may call it.
+// update copies the last synced index and the number of syncs from j. Only the goroutine that uses j may call it.
 func (p *progress) update(j *journal.Journal) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -12,7 +12,7 @@ type Entry struct {
 	Data  []byte
 }
 
-// EmptySize is the size of a journal file without entries: its header.
+// EmptySize is the size in bytes of a journal file without entries, which holds only the file header.
 const EmptySize = 32
 
 // Errors of a journal.
@@ -37,7 +37,7 @@ const MaxFrame = 16 << 20
 // Config configures a Journal. A zero field means the default.
 type Config struct {
 	SegmentSize int64  // bytes per file; default 64 MiB
-	ID          uint64 // identity of a new journal; random by default
+	ID          uint64 // the ID to write into each file's header, if Open creates the journal; random by default
 
 	// BeforeCut, if not nil, is called before Open truncates a bad last frame as a torn (partial) write. It
 	// can prevent the truncation by returning an error. Its argument is true if the file ends in the middle

@@ -12,7 +12,7 @@ import (
 // Removing a file of 4 MiB takes about 5 ms, including the sync. Removing a gigabyte at once would
 // block the caller for more than a second.
 //
-// The files go one by one, oldest first, and each is gone permanently before the next goes. So
+// CutFront removes the files one by one, oldest first, and syncs the directory after each. So
 // a power failure never leaves a gap.
 func (j *Journal) CutFront(before uint64) (more bool, err error) {
 	if j.failed != nil {
@@ -99,8 +99,8 @@ func (j *Journal) cutBack(last uint64) error {
 	return nil
 }
 
-// frames re-encodes the entries of s, the last segment, with one frame per entry. It also returns the
-// sparse index (marks) of those frames' offsets.
+// frames re-encodes the entries of s, the last segment, with one frame per entry. It also returns
+// marks, the file offsets of some of the new frames, for the journal's sparse index.
 func (j *Journal) frames(s segment) (frames []byte, marks marks, err error) {
 	for e, err := range j.Read(s.first) {
 		if err != nil {
@@ -116,7 +116,7 @@ func (j *Journal) frames(s segment) (frames []byte, marks marks, err error) {
 // effect of all entries below that index is stored elsewhere, as in a snapshot, which may come from
 // a different log. If Restart fails, its error wraps ErrFailed.
 //
-// The files go one by one, newest first. So a power failure leaves a prefix of the old
+// Restart removes the files one by one, newest first. So a power failure leaves a prefix of the old
 // journal, or an empty journal that begins at the new index, or no journal at all.
 func (j *Journal) Restart(first uint64) error {
 	if j.failed != nil {

@@ -57,6 +57,6 @@
 // first writes the end of the journal again, the same bytes in the same place, which gives
 // the operating system something to write; see [zeyrho/steps/04-journal/disk.Rewriter]. A
 // power failure in the middle of this cannot tear anything, because the old bytes and the
-// new are the same. The job is short: only entries whose sync no later frame proves need it,
-// and as a rule that is the last commit.
+// new are the same. The rewrite is short: it need cover only the entries that no later frame records as synced,
+// which as a rule are those of the last commit.
 package journal

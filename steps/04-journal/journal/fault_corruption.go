@@ -20,7 +20,7 @@ type syncProof struct {
 	synced uint64 // index of the last entry that this header records as synced
 }
 
-// explain extends the error about a bad frame: it names the later frame that proves the sync, if there is one.
+// explain returns the error about a bad frame. If a later frame records that the bad one was synced, it adds that frame's offset.
 func (p syncProof) explain(bad error) error {
 	if !p.found {
 		return bad
@@ -55,8 +55,8 @@ func findProof(f disk.File, sc *scanner) (syncProof, error) {
 	return syncProof{}, nil
 }
 
-// proveSyncIfNeeded appends an empty frame which records that all entries are synced (see proveSync). It
-// does so only if they all are, and the last frame's header doesn't already say so of the earlier frames.
+// proveSyncIfNeeded appends an empty frame which records that all entries are synced (see proveSync). It does nothing
+// if some entry is not synced, or if the last frame's header already records that all frames before it were synced.
 func (j *Journal) proveSyncIfNeeded() {
 	if j.failed == nil && j.synced == j.Last() && j.lacksProof() {
 		j.proveSync()
@@ -76,9 +76,9 @@ func (j *Journal) lacksProof() bool {
 	return lacks && err == io.EOF
 }
 
-// proveSync appends a frame without entries, which says that all earlier frames were synced. Say
-// 300 frames were written and then synced once. If one of them is corrupted, no later frame proves its
-// sync, so Open would mistake it for a write that a crash interrupted, and truncate the journal there.
+// proveSync appends a frame without entries, which records that all earlier frames were synced. Say 300 frames were
+// written and then synced once, and one of them is corrupted. Without the extra frame, nothing would show that they were
+// synced, so Open would mistake the bad one for a write that a crash interrupted, and truncate the journal there.
 //
 // proveSync ignores a failure to write the frame, because no entry is lost with it.
 func (j *Journal) proveSync() {
@@ -90,6 +90,6 @@ func (j *Journal) proveSync() {
 		err = j.tail.Sync()
 	}
 	if err != nil {
-		_ = j.undo(err) // if that fails too, Open truncates what is left of the frame
+		_ = j.undo(err) // the error is ignored: if undo fails too, the next Open truncates the partial frame
 	}
 }

@@ -13,7 +13,7 @@ import (
 // durable before anybody relies on it.
 
 // syncRecovered makes everything that Open found durable: the end of the last segment, any
-// truncation, and all file names. It also removes unfinished files.
+// truncation, and all file names. It also removes leftovers, the temporary files of unfinished segments.
 //
 // The previous process may have ended because a sync failed. Its last entries can then be
 // read, but a sync alone would not write them; see disk.Rewriter. So syncRecovered rewrites the
@@ -38,8 +38,8 @@ func (j *Journal) syncRecovered(leftovers []string) error {
 	return j.disk.SyncDir()
 }
 
-// verify rereads the last segment, from the given frame to the end. Bytes that were readable a moment
-// ago may have existed only in the page cache, and may be gone now.
+// verify rereads the last segment from the given frame on, and returns an error if an entry is now corrupt or missing.
+// Bytes that were readable a moment ago may have existed only in the page cache, and may be gone now.
 func (j *Journal) verify(from mark) error {
 	sc, err := newScanner(j.last(), j.tail, from)
 	for err == nil {

@@ -11,8 +11,8 @@ import (
 
 var errChanged = errors.New("the file was modified by another process")
 
-// checkTailSize checks that the last file still has the length that the journal gave it. If
-// not, somebody has truncated it or copied another file over it, and durable entries
+// checkTailSize fails the journal permanently if its last file no longer has the length j.size. A different
+// length means that somebody has truncated the file or copied another over it, so durable entries
 // are gone.
 func (j *Journal) checkTailSize() error {
 	if size, err := j.tail.Size(); err != nil || size != j.size {

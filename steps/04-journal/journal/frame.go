@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// A frame is what one Append writes: all the entries of a commit. Numbers are
+// A frame is the unit that one Append writes: a header and all the entries of a commit. Numbers are
 // little-endian.
 //
 //	offset  bytes  what
@@ -50,7 +50,7 @@ func (s seed) checksum(b []byte) uint32 { return crc32.Update(uint32(s), castagn
 type header struct {
 	length int    // length of the payload
 	first  uint64 // index of the first entry
-	synced uint64 // last entry known to be synced
+	synced uint64 // index of the last entry known to be synced when the frame was written
 	sum    uint32 // checksum of the payload
 }
 
@@ -95,7 +95,7 @@ func readHeader(b []byte, s seed) (header, error) {
 	return h, nil
 }
 
-// entries passes every entry in payload to the callback. The payload's checksum must have been verified.
+// entries passes every entry in payload to the callback, and returns the index after the last. Verify the payload's checksum first.
 func (h header) entries(payload []byte, each func(Entry) error) (next uint64, err error) {
 	next = h.first
 	for len(payload) > 0 {
@@ -138,7 +138,7 @@ type scanner struct {
 	size    int64 // size of the file
 	offset  int64 // where the next frame begins
 	next    uint64
-	synced  uint64 // how far the journal was synced, according to the last frame read
+	synced  uint64 // index of the last synced entry, according to the header of the last frame read
 	in      *bufio.Reader
 	header  [frameHeader]byte
 	payload []byte
@@ -172,7 +172,7 @@ func (s *scanner) frame(each func(Entry) error) error {
 }
 
 // callbackError wraps an error from the callback that was given an entry. That may be any error, even
-// io.EOF, and must not be mistaken for one of the scanner's own.
+// io.EOF, so the wrapper keeps it from being mistaken for one of the scanner's own errors.
 type callbackError struct{ error }
 
 func (s *callbackError) Unwrap() error { return s.error }

@@ -36,6 +36,6 @@ func endsInFrame(f disk.File, s seed, at int64) (bool, error) {
 		return false, err
 	}
 	h, err := readHeader(b, s)
-	trusted := err == nil // otherwise the length may itself be corrupt
+	trusted := err == nil // if the header is corrupt, h.length may be wrong, so don't compare it
 	return trusted && payload < int64(h.length), nil
 }

@@ -65,11 +65,11 @@ func (j *Journal) recoverAll(replay func(Entry) error) (Recovery, error) {
 	return r, j.syncRecovered(leftovers)
 }
 
-// listSegments returns the first index of each segment, in order, and the names of any unfinished
-// segments.
+// listSegments returns the first index of each segment, in order, and the names of the temporary files that
+// unfinished segments have left behind.
 func (j *Journal) listSegments() (firsts []uint64, leftovers []string, err error) {
 	names, err := j.disk.List()
-	for _, name := range names { // sorted by name, and therefore by number
+	for _, name := range names { // List sorts the names, which are zero-padded indexes, so firsts comes out in order
 		if first, ok := parseName(name); ok {
 			firsts = append(firsts, first)
 		}
@@ -117,7 +117,7 @@ func (j *Journal) replayFrames(sc *scanner, replay func(Entry) error) error {
 // interrupted. Otherwise it reports corruption, and changes nothing.
 func (j *Journal) truncateIfTorn(sc *scanner, bad *badFrame, lastSegment bool, r *Recovery) error {
 	var proof syncProof
-	if lastSegment && !bad.checksumsMatch { // any other bad frame is corruption, whatever follows it
+	if lastSegment && !bad.checksumsMatch { // any other bad frame is corruption whatever follows it, so don't search
 		var err error
 		if proof, err = findProof(j.tail, sc); err != nil {
 			return err
@@ -144,8 +144,8 @@ func (j *Journal) openSegment(first uint64) (*scanner, error) {
 	return newScanner(s, f, s.start())
 }
 
-// addSegment appends the segment in f to j.segments. It returns an error unless the segment has a valid
-// header, belongs to the same journal, and begins where the previous segment ends.
+// addSegment appends the segment in f to j.segments. It returns an error if the segment has an invalid
+// header, belongs to another journal, or does not begin where the previous segment ends.
 func (j *Journal) addSegment(f disk.File, first uint64) (segment, error) {
 	s, err := checkSegment(f, first)
 	if err == nil && len(j.segments) > 0 {

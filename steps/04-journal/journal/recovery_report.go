@@ -8,14 +8,14 @@ type Recovery struct {
 	Segments int
 	Bytes    int64
 	Created  bool  // true if Open found no journal and created one
-	Torn     *Torn // the unfinished commit that was truncated, or nil
+	Torn     *Torn // the partial write that Open truncated from the end of the journal, or nil
 }
 
 // Torn describes a torn (partial) write that Open truncated from the end of a journal. Its bytes were
 // never reported as durable, unless Open mistook corruption of synced bytes for a torn write.
 type Torn struct {
 	File  string // name of the file that was truncated
-	At    int64  // offset of the first byte that is gone
+	At    int64  // the file offset at which the file was truncated
 	Bytes int64  // number of bytes removed
 	Why   string // what was wrong with the first frame that was removed
 }

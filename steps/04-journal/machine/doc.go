@@ -18,7 +18,7 @@
 // # Why the settings are an entry
 //
 // They include the size of the session table, and that size decides which sessions are
-// evicted. The same entries must give the same table, whatever the flags say next time.
+// evicted. So a replay must use the original size, whatever flags the program is restarted with.
 //
 // # Why a session's tag is random
 //

@@ -24,12 +24,12 @@ import (
 //	5  change           like 3, but with a change for a Changer instead of the
 //	                    command; the name is empty if the change is not numbered
 //
-// A tag is drawn when the record is written, not when it is applied, so that the session
+// A session's tag, the random part of its name, is chosen before the record is written, so that the session
 // gets the same name in every replay and on every node. It is random because an entry may
 // be lost, and a counter would then give out the same name twice.
 //
-// The settings are in the log because they decide what the session table forgets. The same
-// entries must give the same table, whatever the flags say next time.
+// The settings are in the log because they decide which sessions the session table evicts. A replay of the same
+// entries must give the same table, whatever flags the program is restarted with.
 const (
 	kindSettings = iota + 1
 	kindCommand
@@ -61,7 +61,7 @@ func appendIdentity(b []byte, id session.Identity) []byte {
 	return binary.LittleEndian.AppendUint64(b, id.Number)
 }
 
-// ReadRequest reads what AppendRequest wrote. The request shares no memory
+// ReadRequest decodes a log entry that AppendRequest encoded. The request shares no memory
 // with b.
 func ReadRequest(b []byte) (r Request, err error) {
 	if len(b) == 0 {

@@ -11,7 +11,7 @@ import (
 // never change.
 type Settings struct {
 	Sessions    int    // maximum number of sessions
-	Incarnation string // part of every session's name
+	Incarnation string // the prefix of all session names, which tells this store's sessions from another store's
 }
 
 // maxSessions is the upper limit for Settings.Sessions. It fits in an int on every platform.
@@ -39,7 +39,7 @@ func AppendSettings(b []byte, s Settings) []byte {
 	return append(b, s.Incarnation...)
 }
 
-// ReadSettings reads what AppendSettings wrote.
+// ReadSettings decodes a log entry that AppendSettings encoded.
 func ReadSettings(b []byte) (Settings, error) {
 	if len(b) < 9 || b[0] != kindSettings {
 		return Settings{}, fmt.Errorf("the first entry must be the settings: %w", ErrRecord)

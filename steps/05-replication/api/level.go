@@ -15,8 +15,8 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// requestState is kept in a request's context. It holds the parameters ?read= and &seen=, and the
-// response's header, so that the store can set Position and Lag.
+// requestState is kept in an HTTP request's context. It holds the query parameters ?read= and &seen=, and the
+// response's header, so that the store can set the headers Position and Lag.
 type requestState struct {
 	level  replication.Level
 	seen   node.Position
@@ -50,7 +50,7 @@ func (s *Store) Wrap(inner http.Handler) http.Handler {
 		reads := r.Method == http.MethodGet || r.Method == http.MethodHead
 		if reads && r.URL.RawQuery != "" {
 			r, err = s.parse(r, &x)
-		} else if r.Header.Get("Expect") != "" { // the client has not sent the body yet: do an empty read first, which fails unless this node is the leader
+		} else if r.Header.Get("Expect") != "" { // the client has not sent the body yet, so check that this node leads: an empty read fails on any other node
 			err = s.View(r.Context(), func(*machine.Machine) {})
 		}
 		if err != nil {
@@ -71,7 +71,7 @@ func (s *Store) Wrap(inner http.Handler) http.Handler {
 func (s *Store) parse(r *http.Request, x *requestState) (*http.Request, error) {
 	q, err := url.ParseQuery(r.URL.RawQuery)
 	switch {
-	case err != nil: // the part of the query that could not be parsed may hold ?read= or &seen=
+	case err != nil: // refuse the request, because the unparsed part of the query may hold ?read= or &seen=
 		return r, fmt.Errorf("%w query: %v; escape & as %%26, ; as %%3B and %% as %%25", kv.ErrInvalid, err)
 	case len(q["read"]) > 1 || len(q["seen"]) > 1:
 		return r, fmt.Errorf("%w query: duplicate parameter read or seen; send it once", kv.ErrInvalid)

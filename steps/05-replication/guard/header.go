@@ -8,31 +8,31 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// AppendHeader is the node.Message.Header of an AppendEntries.
+// AppendHeader holds the fields that the guard adds to an AppendEntries, in node.Message.Header.
 type AppendHeader struct {
 	ClusterID    string
-	PrevSum      uint32            // a checksum of the record of the entry at AppendEntries.Prev; 0 means none
-	Process      uint64            // the leader's incarnation number, which changes whenever the leader restarts
-	Echo         uint64            // the follower's incarnation number, as the leader last heard it: see mayPredateProcess
+	PrevSum      uint32            // a checksum of the contents of the entry at AppendEntries.Prev; 0 means none
+	Process      uint64            // the leader's incarnation number, an ID that changes whenever the leader restarts
+	Echo         uint64            // the ReplyHeader.Process of the latest reply that the leader accepted from this follower, or 0: see mayPredateProcess
 	Replacements node.Replacements `cbor:",omitzero"`
 }
 
-// ReplyHeader is the node.Message.Header of an AppendEntriesReply.
+// ReplyHeader holds the fields that the guard adds to an AppendEntriesReply, in node.Message.Header.
 type ReplyHeader struct {
 	ClusterID    string            // the cluster whose log is on the follower's disk; "" if the disk is empty
 	Disk         uint64            // the random ID of the follower's disk
 	Full         bool              // whether the follower's disk is full
-	Last         node.Position     // the end of the follower's log
+	Last         node.Position     // the index and term of the follower's last entry
 	Differs      bool              // whether the leader sent an entry of its own term that the follower already has, but with different contents
-	Forgetful    bool              // whether the follower's disk is new or restored, so that the follower may have forgotten a later term
-	Process      uint64            // the follower's incarnation number, which changes whenever the follower restarts
-	Echo         uint64            // the leader's incarnation number, copied from the AppendEntries: see mayPredateRestart
+	Forgetful    bool              // whether the follower's disk is new or restored, so that it may once have been in a later term than it reports
+	Process      uint64            // the follower's incarnation number, an ID that changes whenever the follower restarts
+	Echo         uint64            // the AppendHeader.Process of the message being answered, or 0: see mayPredateRestart
 	Replacements node.Replacements `cbor:",omitzero"`
 
 	Lease time.Duration `cbor:",omitzero"` // step 07: how long the read lease that this reply grants lasts, counted from when the AppendEntries was sent
 }
 
-// Kinds lists the types of the headers.
+// Kinds lists the Go types of the guard's two headers, so that the transport can encode them.
 var Kinds = []reflect.Type{reflect.TypeFor[AppendHeader](), reflect.TypeFor[ReplyHeader]()}
 
 // addHeaders adds a header to each of replication's messages in the outbox that has none yet.
@@ -61,8 +61,8 @@ func (g *Guard) appendHeader(to node.ID, m replication.AppendEntries) AppendHead
 	}
 }
 
-// replyHeader returns the header for a reply. The parameter echo is the leader's incarnation number,
-// from the AppendEntries that is being answered, or 0.
+// replyHeader returns the header for a reply. The parameter echo is the AppendHeader.Process of the
+// AppendEntries that is being answered, or 0 if there is none.
 func (g *Guard) replyHeader(echo uint64) ReplyHeader {
 	return ReplyHeader{
 		ClusterID:    g.replica.Log.ClusterID,
@@ -77,7 +77,7 @@ func (g *Guard) replyHeader(echo uint64) ReplyHeader {
 }
 
 // processNumber returns the node's incarnation number, which identifies one run of the node, from a start to the
-// next stop. It combines the disk's ID, the log's last index and the time, because an earlier run differed in at
+// next stop. It adds up the disk's ID, the log's last index and the time, because any earlier run differed in at
 // least one of them. It is never 0: a leader sends 0 in AppendHeader.Echo until it has heard from the node.
 func processNumber(r *node.Replica, last uint64) uint64 {
 	return (r.Disk + last + uint64(r.Now)) | 1<<63

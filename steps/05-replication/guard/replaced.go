@@ -2,14 +2,14 @@ package guard
 
 import "zeyrho/steps/05-replication/node"
 
-// An operator may replace a disk, and the node then comes back empty under its old name. So that the
+// An operator may replace a disk, and the node then comes back empty with its old node ID. So that the
 // leader notices, every disk has a random ID, which is in the header of each reply.
 
 // noteDisk records which disk a follower answers from, and whether that disk is full.
 func (g *Guard) noteDisk(from node.ID, a reply) {
 	g.updatePeer(from, func(p *Peer) {
 		if a.Disk != p.Disk {
-			g.Replication.Follower(from).MatchIndex = 0 // whatever was on the previous disk is gone
+			g.Replication.Follower(from).MatchIndex = 0 // the entries on the previous disk are gone, so stop counting them
 		}
 		p.Disk = a.Disk
 		p.Full = a.Full
@@ -28,8 +28,8 @@ func (g *Guard) isFromPreviousDisk(from node.ID, a reply) bool {
 // "promote longest" compares only the logs of n2 and n3, and entry 9 is lost.
 //
 // So a leader records each new disk in a node.Replacement before it counts that disk towards a quorum,
-// and every message carries these records. The voters that the leader waits for before it counts the
-// disk (see witnesses.go) have persisted the record, and every majority includes one of them. A node
+// and every message carries these records. The leader counts the disk only after at least half of the voters
+// have persisted the record (see witnesses.go), so every majority includes a node that has it. A node
 // that learns that its disk was replaced treats that disk as new.
 //
 // From step 07 on these records are not needed, because the log lists each voter's disk.
@@ -40,7 +40,7 @@ func (g *Guard) isFromReplacedDisk(from node.ID, a reply) bool {
 	return !a.Forgetful && g.replica.Replacements.Outdated(from, a.Disk) && a.Term <= g.replica.Term
 }
 
-// recordDisk records, at the leader, that a voter now has this disk. It reports whether it added a record.
+// recordDisk adds a node.Replacement which says that a voter now has this disk, and reports whether one was needed. Only a leader calls it.
 func (g *Guard) recordDisk(voter node.ID, disk uint64) (added bool) {
 	latest := g.replica.Replacements.Of(voter)
 	if g.logListsDisks() || latest.Disk == disk {
@@ -50,10 +50,10 @@ func (g *Guard) recordDisk(voter node.ID, disk uint64) (added bool) {
 	return true
 }
 
-// logListsDisks reports whether the log lists the disk of each voter, as it does from step 07 on.
+// logListsDisks reports whether the membership in the log includes each voter's disk ID, as it does from step 07 on.
 func (g *Guard) logListsDisks() bool { return g.HasVotingDisk != nil }
 
-// learnReplacements merges the replacement records from a message of the given term. If they show that
+// learnReplacements merges the records of replaced disks that arrived in a message of the given term. If they show that
 // this node's own disk was replaced, a follower treats its disk as new, and a leader records its disk
 // as the current one.
 func (g *Guard) learnReplacements(term node.Term, records node.Replacements) {
@@ -72,13 +72,13 @@ func (g *Guard) learnReplacements(term node.Term, records node.Replacements) {
 	}
 }
 
-// becomeNewDisk keeps the log, but sets the flags New and Torn, because the log may lack acknowledged entries. The node
-// gets a new disk ID and a new incarnation number, so that messages still in flight cannot be mistaken for later ones.
+// becomeNewDisk makes this node treat its outdated disk as a new one. It keeps the log, but sets the flags New and Torn, because
+// acknowledged entries may be missing. It changes the disk ID and g.process, so that delayed messages are not taken for new ones.
 func (g *Guard) becomeNewDisk() {
 	g.replica.Disk = g.replica.Env.Rand() | 1
 	g.replica.New = true
 	g.replica.MarkTorn()
 	g.process = processNumber(g.replica, g.replica.Log.Last().Index)
-	g.Replication.StepDown() // this call and the next reset the record of how far the node had caught up
+	g.Replication.StepDown() // StepDown and beginRole both reset this node's catch-up progress, so that it catches up from scratch
 	g.beginRole()
 }

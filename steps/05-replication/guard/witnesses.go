@@ -16,8 +16,8 @@ import (
 // witness is a voter that has not lost its term, and that has answered this leader since the new disk appeared; the
 // leader is one too. If half of the voters are witnesses, one of them would know of any term that fences this leader.
 //
-// Until then the new disk counts towards no quorum. The leader doesn't echo that node's incarnation
-// number either, so the node's log stays marked as incomplete (Torn: see noteProgress), and the
+// Until then the new disk counts towards no quorum. The leader also leaves that node's incarnation number out
+// of AppendHeader.Echo, so the node's log stays marked as incomplete (Torn: see noteProgress), and the
 // shell's command "promote longest" does not rely on that node to know the latest term.
 
 // mayHaveForgottenFence reports whether this node may once have been in a later term than its disk says.
@@ -26,19 +26,19 @@ func (g *Guard) mayHaveForgottenFence() bool {
 	return g.replica.Restored() || (g.replica.New && !g.logListsDisks())
 }
 
-// newcomer is what a leader knows about a voter whose disk is new or restored, and so may have
-// forgotten a later term.
+// newcomer holds a leader's information about a voter whose disk is new or restored. Such a voter may once have
+// been in a later term than its disk says.
 type newcomer struct {
 	disk        uint64        // the ID of the voter's disk; 0 until the voter has answered
-	process     uint64        // the voter's incarnation number; needed because a restored disk may have the same ID as the previous one
-	since       time.Duration // when this incarnation of the voter first answered
+	process     uint64        // an ID that changes whenever the voter restarts; needed because a restored disk may keep the previous disk's ID
+	since       time.Duration // when the leader began to wait for other voters to confirm its term; normally this voter's first reply after a restart
 	contact     time.Duration // when the latest message that it answered was sent
 	isFirstDisk bool          // whether this is the voter's first disk in a new cluster: see expectFirstDisks
 	admitted    bool          // whether the leader now counts this voter's replies
 }
 
-// expectFirstDisks runs on the node that creates a cluster. Normally a new disk cannot be a witness, that is,
-// confirm that no later term exists. But in a new cluster every disk is new, so each voter's first disk may be one.
+// expectFirstDisks, called on the node that creates a cluster, lets each voter's first disk be a witness, that is, confirm
+// that no later term exists. Normally a new disk cannot be one, but in a new cluster every disk is new.
 //
 // That is safe because the first failover needs a majority of logs that are marked as complete, and a new log is
 // not marked so until this node counts its replies. So the first disk that this node hears from cannot have
@@ -55,7 +55,7 @@ func (g *Guard) expectFirstDisks() {
 func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 	n := g.role.newcomers[from]
 	if a.Disk != n.disk && a.Sent < n.contact && a.Term <= g.replica.Term {
-		return !n.admitted // a delayed reply from the previous disk; once the new disk counts, isFromPreviousDisk drops such replies
+		return !n.admitted // a delayed reply from the previous disk: ignore it, or leave that to isFromPreviousDisk once the new disk counts
 	}
 	f := g.voter(from)
 	if f == nil || !a.Forgetful {
@@ -63,7 +63,7 @@ func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 		return false
 	}
 	if !g.isForThisTerm(a) {
-		return a.Term <= g.replica.Term // a later term must get through, even from a new disk
+		return a.Term <= g.replica.Term // ignore the reply, unless it has a later term: the leader must learn of that even from a new disk
 	}
 	if g.isFromPreviousDisk(from, a) {
 		return true
@@ -74,7 +74,7 @@ func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 		n = newcomer{disk: a.Disk, process: a.Process, since: g.replica.Now, isFirstDisk: isFirstDisk}
 	}
 	if !n.isFirstDisk && g.recordDisk(from, a.Disk) {
-		n.since = g.replica.Now // restart the wait, so that only voters that have received the replacement record count: see replaced.go
+		n.since = g.replica.Now // restart the wait, so that only voters that have received the record of the new disk count: see replaced.go
 	}
 	n.contact = max(n.contact, a.Sent)
 	g.role.newcomers[from] = n
@@ -85,19 +85,19 @@ func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 	}
 
 	if a.Sent >= g.role.followed[from] {
-		f.MatchIndex = 0 // whatever was on the previous disk is gone
+		f.MatchIndex = 0 // the entries on the previous disk are gone, so stop counting them
 	}
 	return true
 }
 
-// hasWitnesses reports whether the leader may count the new or restored disk of the voter id. It may if at least
-// half of the voters are witnesses: they have not lost their term, and have answered since that disk appeared.
+// hasWitnesses reports whether the leader may count the given voter's new or restored disk towards a quorum. It may if at least
+// half of the voters are witnesses: they still have their stored term, and have answered this leader since that disk appeared.
 //
 // It also returns true if every voter has answered since the disk appeared, even if most of their disks
 // are new. Then no disk is left that knows of a later leader, or has one of that leader's writes.
 func (g *Guard) hasWitnesses(id node.ID) bool {
 	since := g.role.newcomers[id].since
-	voters, followed, witnesses := 1, 1, 1 // the leader
+	voters, followed, witnesses := 1, 1, 1 // each count starts at 1, for the leader itself
 	for _, f := range g.Replication.Followers {
 		if g.voter(f.ID) == nil {
 			continue
@@ -130,7 +130,7 @@ func (g *Guard) witnessAlarm() string {
 	return ""
 }
 
-// voter returns the follower with this ID if it is a voter, whichever disk it has now. Otherwise it
+// voter returns the follower with this ID if it is a voter, even if its disk has since been replaced. Otherwise it
 // returns nil.
 func (g *Guard) voter(id node.ID) *replication.Follower {
 	named := g.logListsDisks() && g.HasVotingDisk(id)

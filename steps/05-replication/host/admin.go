@@ -21,7 +21,7 @@ const AdminTimeout = 5 * time.Second
 // that cannot be carried out gets 409 with the code "refused", and the error says why.
 type Handler func(*http.Request) (answer any, err error)
 
-// Handle adds a route for operators. A path such as "/a/" also stands for every path below it.
+// Handle adds an HTTP route for operators. A path that ends in a slash, such as "/a/", also matches every path below it.
 func (h *Host) Handle(method, path string, handle Handler) {
 	if h.routes[path] == nil {
 		h.routes[path] = map[string]Handler{}
@@ -29,7 +29,7 @@ func (h *Host) Handle(method, path string, handle Handler) {
 	h.routes[path][method] = handle
 }
 
-// handlers returns the handlers for a path, by method, or nil if the path is not an operator's.
+// handlers returns the handlers for a path, keyed by HTTP method, or nil if no operator route matches the path.
 func (h *Host) handlers(path string) map[string]Handler {
 	for pattern, handlers := range h.routes {
 		isBelow := strings.HasSuffix(pattern, "/") && strings.HasPrefix(path, pattern)

@@ -9,7 +9,7 @@ type ChangeReporter func() string
 // AddReporter adds a ChangeReporter. The host logs each text that it returns, prefixed with the node's name.
 func (h *Host) AddReporter(report ChangeReporter) { h.changes = append(h.changes, report) }
 
-// changeLogger is the module that logs the node's changes. It runs after all other modules, and changes no state.
+// changeLogger is the node.Module that calls each ChangeReporter and logs its text. It runs last, and changes no state.
 type changeLogger struct{ host *Host }
 
 // Handle implements node.Module.
@@ -27,7 +27,7 @@ func (l changeLogger) Tick() {
 	}
 }
 
-// RoleChanges reports each new term, and when the node begins or ceases to lead.
+// RoleChanges returns a ChangeReporter that reports each new term, and when the node starts or stops leading.
 func RoleChanges(r *node.Replica) ChangeReporter {
 	var term node.Term
 	var leads bool

@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/support/place"
 )
 
-// directory opens a node's directory and logs any warnings about it.
+// directory opens the data directory that -dir names, or else the node's default one, and logs any warnings about it.
 func (s Step) directory(f *Flags, log *slog.Logger) (*disk.Dir, error) {
 	note := ""
 	if f.Dir == "" {
@@ -51,8 +51,8 @@ func (d *dir) Free() int64 {
 	return d.free
 }
 
-// freeBytes returns how large a new file in the directory at path can become. If the system does not
-// say, it assumes that there is space.
+// freeBytes returns how large a new file in the directory at path can become. If the operating system cannot
+// tell, freeBytes returns a huge number.
 func freeBytes(path string) int64 {
 	const plenty = 1 << 62
 

@@ -13,9 +13,9 @@ import (
 // each node would then listen on loopback, start without an error, and never hear from the other.
 //
 // So the node refuses to start. It doesn't listen on every address instead: the peer port has no
-// authentication, so the operator must choose the networks that reach it.
+// authentication, so the operator must choose which networks can reach that port.
 
-// Resolver looks up an address. net.ResolveTCPAddr picks the same one as net.Listen does.
+// Resolver resolves a HOST:PORT. Outside tests it is net.ResolveTCPAddr, which picks the same IP address as net.Listen.
 type Resolver func(network, address string) (*net.TCPAddr, error)
 
 // CheckOwnName returns an error if address has a host name that resolves to loopback, unless all peers are
@@ -34,7 +34,7 @@ func (f *Flags) CheckOwnName(flag, address string, resolve Resolver) error {
 		"or correct /etc/hosts. If all nodes are on this machine, write 127.0.0.1 for %[1]s", name, ip, address, flag, port)
 }
 
-// hasOnlyLocalPeers reports whether the flags show a cluster on one machine. A node without peers may be joined from anywhere.
+// hasOnlyLocalPeers reports whether all other nodes in -peers have loopback addresses. It is false if there are none, because remote nodes may join later.
 func (f *Flags) hasOnlyLocalPeers(resolve Resolver) bool {
 	others := f.Others()
 	return len(others) > 0 && !slices.ContainsFunc(others, func(id node.ID) bool { return resolve.loopbackOf(f.Peers[id]) == nil })

@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/support/place"
 )
 
-// Until step 07, only -peers says what a majority is. A leader that restarted without that flag would be
+// Until step 07, only the flag -peers says which nodes vote. A leader that restarted without that flag would be
 // a majority of one. So a node persists the node IDs that the flag listed, though not their addresses.
 
 // votersFile holds one line: the names of this node and its peers in numerical order, as in "n1 n2 n3".
@@ -23,7 +23,7 @@ const votersFile = "voters"
 // KeepVoters returns an error if the flags list different voters from those that r's log was written
 // with. If there is no log yet, or no record of its voters, it records the voters that the flags list.
 //
-// A node that joins as a learner may name any peers, unless its disk says that it leads.
+// The check is skipped for a node that joins as a learner (the parameter joins), unless its disk says that it leads.
 func (h *Host) KeepVoters(r *node.Replica, joins bool) error {
 	named := h.Flags.voters()
 	stored, err := os.ReadFile(filepath.Join(h.Flags.Dir, votersFile))

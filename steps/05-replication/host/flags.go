@@ -21,7 +21,7 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// Flags say who a node is and where the others are.
+// Flags holds a node's command-line flags, such as its ID, its directory and its peers' addresses.
 type Flags struct {
 	ID         node.ID
 	Dir        string
@@ -38,7 +38,7 @@ type Flags struct {
 	WithParent bool
 }
 
-// register adds the flags to fs. The step's name and the segment size serve as defaults.
+// register adds the flags to fs. The parameters step and segment are the defaults of -cluster and -segment.
 func (f *Flags) register(fs *flag.FlagSet, step string, segment int64) {
 	f.ID = 1
 	fs.Var(IDFlag(&f.ID), "id", "run as node `N`")
@@ -127,7 +127,7 @@ func (f *Flags) completeAdvertise(listen string) error {
 	return nil
 }
 
-// checkPeers checks the addresses of the other nodes.
+// checkPeers returns an error if another node's address in -peers lacks a host or port, or is listed for two nodes.
 func (f *Flags) checkPeers() error {
 	at := map[string]node.ID{f.Peers[f.ID]: f.ID}
 	for _, id := range f.Others() {

@@ -7,8 +7,8 @@ import (
 	"runtime/metrics"
 )
 
-// smallHeap is the amount of live data below which a node lets garbage grow to four times that data
-// before Go collects it. Normally garbage may only equal the live data.
+// smallHeap is a size of the live heap, in bytes. Below it, paceGarbage sets GOGC to 400 instead of Go's
+// default of 100, so that the garbage collector runs less often.
 const smallHeap = 8 << 20
 
 // paceGarbage sets how much garbage may pile up before the next collection, as a percentage of the live data (GOGC).

@@ -9,8 +9,8 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// parent is the process that started this node with -with-parent. It can cut the node's links, so
-// that you can try a network partition on one machine.
+// parent represents the process that started this node with -with-parent. That process can block the node's messages
+// to and from chosen peers, so that you can try a network partition on one machine.
 type parent struct {
 	cut atomic.Value // the parent's latest line of input: the nodes that this node is cut off from
 }
@@ -25,7 +25,7 @@ func (p *parent) follow(input io.Reader, end func()) {
 	end()
 }
 
-// reaches reports whether the link between this node and id is intact.
+// reaches reports whether this node may exchange messages with the given node: the parent process has not cut their link.
 func (p *parent) reaches(id node.ID) bool {
 	cut, _ := p.cut.Load().(string)
 	return !strings.Contains(cut, " "+id.String()+",")

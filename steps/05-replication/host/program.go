@@ -15,11 +15,11 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// Step describes a step whose nodes this package runs.
+// Step describes one of the project's steps, from 05 on: its defaults, its flags and how to open its node.
 type Step struct {
-	Name    string                      // such as 05-replication
-	Usage   string                      // %[1]s stands for the command that has started the program
-	Elects  bool                        // whether the nodes find a leader without an operator
+	Name    string                      // the name of the step's directory, such as 05-replication
+	Usage   string                      // the usage text, in which %[1]s stands for the command that started the program
+	Elects  bool                        // whether the nodes choose a leader by themselves, without an operator
 	Port    int                         // default port for clients
 	Segment int64                       // default size of a journal file, in bytes
 	Kinds   []reflect.Type              // the types of the messages between nodes

@@ -29,8 +29,8 @@ func Promote(h *Host, promote func() error) Handler {
 	}
 }
 
-// Fence returns the handler that makes this node enter a term that no node leads. From then on, it
-// accepts nothing from any earlier leader. It answers with the node's status.
+// Fence returns the handler for POST /fence. The handler moves this node to the next term without making it leader, so
+// that it rejects every earlier leader from then on. It answers with the node's status.
 func Fence(h *Host, module *replication.Replication) Handler {
 	return func(r *http.Request) (any, error) {
 		answer := Status{}

@@ -24,7 +24,7 @@ flags:
 
 // restoreFlags are the flags of the command "restore".
 type restoreFlags struct {
-	token string // "" if it was not given
+	token string // the value of -token, which ties together the parts of one restore on several machines; "" if not given
 	force bool
 }
 
@@ -49,7 +49,7 @@ func (s Step) restoreCommand() program.Command {
 	}
 }
 
-// restore restores the directories at paths, and says what to do next.
+// restore prepares the backup directories at paths so that nodes can start on them, and prints the operator's next steps.
 func (s Step) restore(f restoreFlags, paths []string, out io.Writer) error {
 	isFlag := func(path string) bool { return strings.HasPrefix(path, "-") }
 	if len(paths) == 0 || slices.ContainsFunc(paths, isFlag) {

@@ -9,10 +9,10 @@ import (
 // From step 06 on, a snapshot takes the place of a log's first entries. In step 05 every log is
 // complete, and its Base is the zero Base.
 
-// Base describes the entries that a snapshot has replaced at the front of a log. Its Position is the last of them.
+// Base describes the entries that a snapshot has replaced at the front of a log. Its Position is that of the last such entry.
 type Base struct {
 	Position
-	Terms     []Position // the first entry of every term up to Position
+	Terms     []Position // the position of each term's first entry, for all terms that the snapshot covers
 	ClusterID string
 }
 
@@ -22,7 +22,7 @@ type Snapshot interface {
 	Forget() error
 }
 
-// BaseAt returns the base for a log that has only the entries after index.
+// BaseAt returns the Base for a snapshot that covers the log's entries up to and including index.
 func (l *Log) BaseAt(index uint64) Base {
 	n := len(l.terms)
 	for n > 0 && l.terms[n-1].Index > index {
@@ -31,10 +31,10 @@ func (l *Log) BaseAt(index uint64) Base {
 	return Base{Position: l.At(index), Terms: slices.Clone(l.terms[:n]), ClusterID: l.ClusterID}
 }
 
-// CutFront makes the log begin after index. A snapshot must cover the entries up to there.
+// CutFront drops the log's entries up to and including index. A snapshot must already cover them.
 func (l *Log) CutFront(index uint64) { l.base = max(l.base, index) }
 
-// restartAt empties the log and makes it continue from b.
+// restartAt empties the log, so that its next entry follows the snapshot that b describes.
 func (l *Log) restartAt(b Base) {
 	l.ClusterID = b.ClusterID
 	l.terms = slices.Clone(b.Terms)
@@ -55,11 +55,11 @@ func (b Base) contradicts(p Position) bool {
 	if p.Index == b.Index {
 		return p.Term != b.Term
 	}
-	return p.Index > b.Index && p.Term < b.Term // within one log, terms never decrease
+	return p.Index > b.Index && p.Term < b.Term // within one log terms never decrease, so a later entry of an earlier term conflicts
 }
 
-// Install drops everything this node had and makes it continue from b, with the state machine m.
-// From now on, Config.Snapshot must load this same state.
+// Install replaces this node's log and state machine with a snapshot: b describes the entries that it covers, and m is
+// its state. From now on, Config.Snapshot must load this same snapshot.
 func (r *Replica) Install(b Base, m *machine.Machine) {
 	r.Log.restartAt(b)
 	r.Machine = m
@@ -68,7 +68,7 @@ func (r *Replica) Install(b Base, m *machine.Machine) {
 	r.forgetSnapshot = false
 }
 
-// removeObsoleteSnapshot removes the snapshot from the disk, if Rewind has discarded entries that it covers.
+// removeObsoleteSnapshot removes the snapshot from the disk, if Rewind has discarded entries that the snapshot covers.
 func (r *Replica) removeObsoleteSnapshot() {
 	if r.failed == nil && r.forgetSnapshot {
 		r.failed = r.config.Snapshot.Forget()

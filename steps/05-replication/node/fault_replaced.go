@@ -10,14 +10,14 @@ import (
 // Steps 05 and 06 keep a record of the voters whose disks were replaced: see guard/replaced.go.
 // From step 07 on, the log names each voter's disk instead.
 
-// replacementsFile holds the Replacements, as JSON. A node without any has no such file.
+// replacementsFile names the file that holds a node's Replacements, as JSON. It exists only if there are any.
 const replacementsFile = "replacements"
 
 // Replacement records that a voter has a new disk, so that its earlier disks are out of date.
 type Replacement struct {
 	Voter ID     `json:"voter"`
 	Disk  uint64 `json:"disk"`
-	Term  Term   `json:"term"`  // the term of the leader that recorded it
+	Term  Term   `json:"term"`  // the term of the leader that recorded the replacement
 	Count uint64 `json:"count"` // a sequence number: of two records from one term, the higher is the later
 }
 
@@ -25,7 +25,7 @@ type Replacement struct {
 // it is never modified in place.
 type Replacements []Replacement
 
-// Of returns the record of a voter, or the zero Replacement.
+// Of returns the given voter's latest Replacement, or the zero value if there is none.
 func (all Replacements) Of(voter ID) Replacement {
 	for _, r := range all {
 		if r.Voter == voter {
@@ -35,7 +35,7 @@ func (all Replacements) Of(voter ID) Replacement {
 	return Replacement{}
 }
 
-// Outdated reports whether another disk has replaced this disk of the voter.
+// Outdated reports whether the given disk has been replaced: the voter's latest Replacement names a different one.
 func (all Replacements) Outdated(voter ID, disk uint64) bool {
 	latest := all.Of(voter).Disk
 	return latest != 0 && latest != disk
@@ -63,7 +63,7 @@ func (r *Replica) NoteReplacements(records ...Replacement) {
 	r.hasUnsavedReplacements = r.hasUnsavedReplacements || changed
 }
 
-// saveReplacements persists the records, if they have changed.
+// saveReplacements persists r.Replacements, the records of replaced disks, if they have changed.
 func (r *Replica) saveReplacements() {
 	if r.failed == nil && r.hasUnsavedReplacements {
 		r.failed = SaveJSON(r.disk, replacementsFile, r.Replacements)
@@ -71,7 +71,7 @@ func (r *Replica) saveReplacements() {
 	}
 }
 
-// loadReplacements reads the records, if there are any.
+// loadReplacements reads r.Replacements, the records of replaced disks, from their file if it exists.
 func (r *Replica) loadReplacements() error {
 	err := LoadJSON(r.disk, replacementsFile, &r.Replacements)
 	switch {

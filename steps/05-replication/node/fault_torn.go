@@ -11,9 +11,9 @@ package node
 // follower that lags, and an operator who compares only n2 and n3 would not know that 9 is missing.
 // For a new disk, LostIn stays 0, because that disk itself has acknowledged nothing.
 
-// lostEntries reports whether the hard state, in the file "epoch", proves that the log has lost entries. That file
-// is written only after the journal is created, so if the file exists, the journal must too. And the file says that
-// this node leads (the parameter led) only after the term's first entry is synced, so the log must have that entry.
+// lostEntries reports whether the log has lost entries, judging by the hard state in the file "epoch". There are two signs.
+// The journal is missing, although that file is written only after the journal exists. Or the file says that this node led
+// its term (the parameter led), but the log has no entry of that term, although a leader syncs one before it records that.
 func (r *Replica) lostEntries(led bool) bool {
 	journalGone := r.Disk != 0 && r.Log.Found.Created
 	termGone := led && r.Log.Last().Term < r.Term
@@ -23,12 +23,12 @@ func (r *Replica) lostEntries(led bool) bool {
 // BeforeCut is called before the journal truncates an incomplete or corrupt last frame. A corrupt frame
 // looks like a write that was never completed, but it may have been acknowledged, and damaged later.
 //
-// If the write is known to be unfinished, no other node has heard of it, because a node sends nothing
-// until it has synced. The node stops leading all the same, in case somebody has shortened the file.
+// The parameter unfinished says that the write was never completed. Then no other node has heard of it, because a node
+// sends nothing until it has synced. The node stops leading all the same, in case somebody has shortened the file.
 func (r *Replica) BeforeCut(unfinished bool) error {
 	r.Leads = false
 	if unfinished {
-		r.lostIn = r.LostIn() // no acknowledged entry is lost now: keep the term of an earlier loss, or else 0
+		r.lostIn = r.LostIn() // an unfinished write was never acknowledged, so keep the term of any earlier loss, or else 0
 		r.Torn = true
 	} else {
 		r.MarkTorn()

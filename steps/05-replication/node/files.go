@@ -46,7 +46,7 @@ func SaveJSON(d disk.Disk, name string, v any) error {
 	return Replace(d, name, func(f disk.File) error { return f.Append(append(text, '\n')) })
 }
 
-// LoadJSON reads a file that SaveJSON has written into v.
+// LoadJSON decodes the JSON in the named file into v. It is the counterpart of SaveJSON.
 func LoadJSON(d disk.Disk, name string, v any) error {
 	f, err := d.Open(name)
 	if err != nil {
