@@ -13,14 +13,16 @@ import (
 // What tells the two apart is a proof: a later frame which records that the bad frame was synced.
 // Open searches for one, and Close writes one if it is missing.
 
-// syncProof is the result of searching past a bad frame for a later header that records the bad frame's sync.
+// syncProof is the result of findProof. If a proof was found, it describes a frame that comes after a bad
+// (unreadable) frame. The later frame's header shows that the bad frame had been synced.
 type syncProof struct {
 	found  bool
 	offset int64  // file offset of the later frame's header
 	synced uint64 // index of the last entry that this header records as synced
 }
 
-// explain returns the error about a bad frame. If a later frame records that the bad one was synced, it adds that frame's offset.
+// explain adds the proof, if one was found, to the error about a bad frame. It names the offset of the later
+// frame, and the last entry that had been synced when the later frame was written.
 func (p syncProof) explain(bad error) error {
 	if !p.found {
 		return bad
@@ -31,8 +33,8 @@ func (p syncProof) explain(bad error) error {
 // searchBytes is how much of a segment findProof reads at a time.
 var searchBytes int64 = 1 << 20
 
-// findProof searches past a bad frame for a later header which records that the bad frame
-// was synced. It tries every offset, because the bad frame's length may itself be corrupt.
+// findProof searches the file after a bad frame. It looks for a frame header showing that the bad frame
+// had been synced. It tries every offset, because the bad frame's length may itself be corrupt.
 func findProof(f disk.File, sc *scanner) (syncProof, error) {
 	b := make([]byte, min(searchBytes+frameHeader, sc.size-sc.offset))
 	for from := sc.offset; from+frameHeader <= sc.size; from += searchBytes {
@@ -55,15 +57,17 @@ func findProof(f disk.File, sc *scanner) (syncProof, error) {
 	return syncProof{}, nil
 }
 
-// proveSyncIfNeeded appends an empty frame which records that all entries are synced (see proveSync). It does nothing
-// if some entry is not synced, or if the last frame's header already records that all frames before it were synced.
+// proveSyncIfNeeded calls proveSync, which appends an empty frame as proof that all entries are synced.
+// It does nothing if some entry is not synced yet. It also does nothing if the last frame's header already
+// shows that all earlier frames were synced.
 func (j *Journal) proveSyncIfNeeded() {
 	if j.failed == nil && j.synced == j.Last() && j.lacksProof() {
 		j.proveSync()
 	}
 }
 
-// lacksProof reports whether the last frame was written before all earlier frames had been synced.
+// lacksProof reports whether the journal lacks proof that the frames before its last frame were synced.
+// That is so if some of them were still unsynced when the last frame was written.
 func (j *Journal) lacksProof() bool {
 	sc, err := newScanner(j.last(), j.tail, j.marks.near(j.last(), j.Last()))
 	lacks := false

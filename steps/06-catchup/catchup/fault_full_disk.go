@@ -10,13 +10,15 @@ import (
 // A snapshot needs extra space before it frees any: the previous snapshot and the log must stay until
 // the new file is durable. A node whose next snapshot no longer fits could never compact its log again.
 //
-// So a node saves or fetches a snapshot only if it fits, and frees space early. It counts as short of
-// space once Config.Every more bytes of log would leave too little for the next snapshot. It then drops
-// the entries that Config.Keep has retained, and takes a snapshot ahead of schedule.
+// So a node saves or fetches a snapshot only if the snapshot fits, and the node frees space early. A node is
+// short of space if its next snapshot would not fit after Config.Every more bytes of log. Such a node drops
+// the old entries that it keeps for slow followers (Config.Keep), and takes a snapshot ahead of schedule.
 
 const (
-	sessionBytes = 64      // the most bytes that one client session takes in a snapshot
-	borrowable   = 1 << 20 // how many bytes of the disk's reserve (see Replica.Full) a snapshot may use: a quarter, as three nodes may share a disk
+	sessionBytes = 64 // the most bytes that one client session takes in a snapshot
+	// borrowable is how many bytes a snapshot may take from the disk space that Replica.Full keeps in reserve.
+	// It is only a quarter of that reserve, because three nodes may share one disk.
+	borrowable = 1 << 20
 )
 
 // nextSize returns an upper bound on the size of the next snapshot. It is the smaller of two sizes:
@@ -54,8 +56,8 @@ func (g *Guard) isShortOfSpace() bool { return !g.fits(g.nextSize() + g.Config.E
 func (g *Guard) isLastChanceToSave() bool { return g.savingFreesSpace() && g.isShortOfSpace() }
 
 // savingFreesSpace reports whether a snapshot would free at least Config.Every bytes, because the log
-// has grown or the store has shrunk by that much. Shrinking doesn't count after a failed snapshot: the
-// condition would stay true, and the node would try again at every Tick.
+// has grown or the store has shrunk by that much. After a failed snapshot, only the log's growth counts.
+// Otherwise a store that has shrunk would make the node retry the snapshot at every Tick.
 func (g *Guard) savingFreesSpace() bool {
 	logHasGrown := g.grown() >= g.Config.Every
 	storeHasShrunk := g.Snapshots.size-g.nextSize() >= g.Config.Every
@@ -63,7 +65,8 @@ func (g *Guard) savingFreesSpace() bool {
 }
 
 // compactIfShortOfSpace drops the entries that the log retains for slow followers, if the next snapshot
-// needs their space. Config.Keep limits their number but not their size, and a thousand may take a gigabyte.
+// needs their space. Config.Keep limits only the number of those entries, and a thousand large entries
+// can take a gigabyte.
 func (g *Guard) compactIfShortOfSpace() {
 	hasRetained := g.Config.Keep > 0 && g.Replica.Log.First() <= g.Snapshots.lastIncluded.Index && g.Replica.Log.Has(g.Snapshots.lastIncluded)
 	if hasRetained && g.isShortOfSpace() {

@@ -23,10 +23,12 @@ type Agent struct {
 	planeClock time.Duration // the control plane's timestamp in the last Order received
 
 	leadsSince time.Duration // when this server began to lead
-	spentTerm  node.Term     // the last term that this server led, or else its term at start-up; it may begin to lead only in a later term
-	notBefore  time.Duration // orders are ignored before this time, because an earlier leader may hold a read lease: see package lease
+	// spentTerm is the last term in which this server led. Until the server has led, it is the term that the
+	// server had at start-up. The server obeys an order to lead only if the order is for a later term.
+	spentTerm node.Term
+	notBefore time.Duration // orders are ignored before this time, because an earlier leader may hold a read lease: see package lease
 
-	handoverDeadline time.Duration // 0 if no handover is in progress
+	handoverDeadline time.Duration // when the current handover of leadership times out; 0 if none is in progress
 	whenDone         []func()      // the callbacks passed to Retire; called when the handover ends
 	refusal          error         // the error with which to refuse clients' writes for now, or nil
 }
@@ -61,12 +63,12 @@ func (a *Agent) Tick() {
 	a.report()
 }
 
-// Refusal returns the error for clients' writes while this server is handing over or may have been
-// replaced, and otherwise nil.
+// Refusal returns the error with which this server must refuse clients' writes, or nil if it can accept them.
+// A leader refuses writes while it is handing over, and when it suspects that it has been replaced.
 func (a *Agent) Refusal() error { return a.refusal }
 
-// mayBeReplaced reports whether no quorum has answered this leader for a whole timeout. It is always
-// false in the modes Any and Longest, and for a single voter.
+// mayBeReplaced reports whether this leader may have been replaced, because a whole timeout has passed without
+// replies from a quorum. It is always false in the modes Any and Longest, and if there is only one voter.
 func (a *Agent) mayBeReplaced() bool {
 	if a.config.Mode != Confirmed || a.Members.Alone() {
 		return false
@@ -78,7 +80,8 @@ func (a *Agent) mayBeReplaced() bool {
 // hasQuorum reports whether a quorum has accepted this server as leader within the last timeout.
 func (a *Agent) hasQuorum() bool { return a.Replica.Now-a.Replication.FollowedAt() < a.config.Timeout }
 
-// report sends the control plane a Report if this server's term or role has changed, or a tenth of a timeout has passed.
+// report sends the control plane a Report, if one is due. A Report is due when this server's term or role has
+// changed, or when a tenth of Config.Timeout has passed since the last Report.
 func (a *Agent) report() {
 	ownTerm := a.Replica.Term.Leader() == a.Replica.Self
 	r := Report{
@@ -150,13 +153,14 @@ func (a *Agent) Transfer(to ...node.ID) error {
 // handover has failed, the callback done runs on the node's event loop. Retire must be called on that loop too.
 func (a *Agent) Retire(done func()) {
 	a.whenDone = append(a.whenDone, done)
-	a.Transfer() // the error can be ignored: if no handover starts, the next Tick calls done
+	a.Transfer() // the error can be ignored: if no handover starts, the next Tick runs the callback
 }
 
 func (a *Agent) handingOver() bool { return a.handoverDeadline > 0 }
 
-// advanceHandover makes a leader that is handing over step down once it has answered all its writes. When
-// another node leads or the deadline passes, it ends the handover and calls the callbacks passed to Retire.
+// advanceHandover drives a handover of leadership. The leader steps down once it has answered all the writes
+// that it accepted. The handover ends when another node leads or the deadline passes. advanceHandover then
+// runs the callbacks that were passed to Retire.
 func (a *Agent) advanceHandover() {
 	if a.handingOver() {
 		allAnswered := a.Replica.LastApplied == a.Replica.Log.Last().Index

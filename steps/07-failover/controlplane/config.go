@@ -14,13 +14,15 @@ type Mode string
 const (
 	// Any picks any live server as leader, however far behind it is. Entries missing from its log are lost.
 	Any Mode = "any"
-	// Longest fences the old leader and picks a log that is at least as up to date as a quorum's,
-	// and so holds every acknowledged write. But the old leader goes on answering reads until it
-	// hears that it was replaced.
+	// Longest fences the old leader, so that it can commit no more writes. It then picks a server whose log is
+	// at least as up to date as the logs of a quorum. That server has every acknowledged write. But the old
+	// leader goes on answering reads until it hears that it was replaced.
 	Longest Mode = "longest"
 	// Confirmed lets a leader answer a read only if a quorum has confirmed its leadership since the read arrived.
-	// (The flag calls it "leases", after another solution to the same problem: the plane lets a leader lead
-	// for a fixed time, and names no other until that time is up. But that solution relies on the clocks.)
+	//
+	// The flag's value is "leases", although this mode uses none. Leases are another solution to the same problem:
+	// the control plane appoints a leader for a fixed time, and appoints no other until that time is up. But
+	// leases rely on clocks.
 	Confirmed Mode = "leases"
 )
 

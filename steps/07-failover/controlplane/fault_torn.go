@@ -8,9 +8,9 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// conclusive reports whether s, which has a quorum's votes, may lead even if some of those votes come
-// from servers that have lost entries. eligible.Conclusive decides; this file works out which servers
-// may have lost entries.
+// conclusive reports whether the candidate s, which has the votes of a quorum, is allowed to lead. That is in doubt
+// if some of the votes come from servers that have lost log entries. This file works out which servers may have
+// lost entries, and eligible.Conclusive makes the decision.
 func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
 	if p.config.Mode == Any {
 		return true
@@ -19,8 +19,8 @@ func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
 	return eligible.Conclusive(s.Voters, votes, p.distrusted(s, ahead))
 }
 
-// poll divides the servers that may vote into those that would vote for s, and those that would refuse
-// because their logs are more up to date.
+// poll simulates an election for the candidate s, among the servers that the function mayVote accepts. It returns
+// the servers that would vote for s, and the servers that would refuse because their logs are more up to date.
 func (p *Plane) poll(s *server, mayVote func(*server) bool) (votes []members.Voter, ahead []*server) {
 	for _, other := range p.servers {
 		if !mayVote(other) || other.foreignTo(s) {
@@ -40,9 +40,9 @@ func (p *Plane) poll(s *server, mayVote func(*server) bool) (votes []members.Vot
 func (p *Plane) distrusted(s *server, ahead []*server) []node.ID {
 	var doubtful []node.ID
 
-	// First, another server's log may reveal the loss. Say s ends at 8@1.n1, and n3 is ahead with 9@1.n1. Only
-	// n1 writes in term 1.n1, so n1 had entry 9 too. If n1 votes for s all the same, it has lost that
-	// entry, perhaps without noticing.
+	// First, another server's log may reveal the loss. Say the log of s ends at 8@1.n1 (entry 8, of term 1.n1),
+	// and n3's ends at 9@1.n1. Only n1 writes in term 1.n1, so n1 once had entry 9 too. If n1 would still vote
+	// for s, then n1 has lost entry 9, perhaps without noticing.
 	for _, other := range ahead {
 		author := other.Last.Term.Leader()
 		doubtful = append(doubtful, author)

@@ -30,9 +30,10 @@ func (e *Election) delayIfFull() time.Duration {
 }
 
 // ExcuseLongSync keeps checkQuorum from deposing a leader after a long sync. While the leader was blocked
-// in fsync, it sent nothing, so it could get no replies. A sync that takes a whole timeout is not excused:
-// by then the followers may be electing another leader.
-// Package pace times the syncs, and calls this before Tick.
+// in fsync, it sent nothing, so it could get no replies. But if the sync took a whole election timeout, the
+// leader must still step down, because by then the followers may be electing another leader.
+//
+// Package pace measures how long each sync takes, and calls ExcuseLongSync before Tick.
 func (e *Election) ExcuseLongSync(took time.Duration) {
 	if e.Replica.Leads && e.timeout/2 < took && took < e.timeout {
 		e.leaderSeen = e.Replica.Now
@@ -42,8 +43,8 @@ func (e *Election) ExcuseLongSync(took time.Duration) {
 // withDiskState returns the reply with this node's disk ID, its last log position, and whether it may have
 // lost entries, so that the candidate knows how far to trust the vote.
 //
-// A candidate from another cluster gets only the disk ID. If it saw that this log is ahead of its own,
-// it would wrongly conclude that its own voters have lost entries, and distrust their votes.
+// A candidate from another cluster gets only the disk ID. If that candidate saw that this node's log is ahead,
+// it would wrongly conclude that voters in its own cluster have lost entries, and would distrust their votes.
 func (e *Election) withDiskState(reply RequestVoteReply) RequestVoteReply {
 	reply.Disk = e.Replica.Disk
 	foreign := reply.Request.ClusterID != "" && !e.sameCluster(reply.Request)
@@ -54,9 +55,9 @@ func (e *Election) withDiskState(reply RequestVoteReply) RequestVoteReply {
 	return reply
 }
 
-// noticeReplacedDisk checks whether a node's reply names the disk that the membership lists for it, and
-// records any other disk. A node with a new disk has forgotten its votes and its entries, so its vote
-// doesn't count in this round.
+// noticeReplacedDisk compares the disk ID in a node's reply with the ID that the membership lists for that node.
+// If they differ, it records the new ID. A node with a new disk has forgotten its votes and its entries, so
+// its vote doesn't count in this round.
 func (e *Election) noticeReplacedDisk(id node.ID, disk uint64) {
 	if e.Members.IsVoter(id, disk) {
 		return
@@ -67,7 +68,8 @@ func (e *Election) noticeReplacedDisk(id node.ID, disk uint64) {
 	e.candidacy.replaced[id] = disk
 }
 
-// asReplied returns the given voter with the disk ID that it replied from, which is a new ID if its disk was replaced.
+// asReplied returns voter, with Disk set to the disk ID in that voter's reply. The ID changes only if the
+// voter's disk has been replaced.
 func (e *Election) asReplied(voter members.Voter) members.Voter {
 	if disk, replaced := e.candidacy.replaced[voter.ID]; replaced {
 		voter.Disk = disk
@@ -82,7 +84,8 @@ func (e *Election) reliesOnTornLog(votes []members.Voter) bool {
 	return !eligible.Conclusive(e.Members.Voters(), votes, e.torn)
 }
 
-// noticeOwnTornLog makes this node distrust its vote for itself, if its own log may have lost acknowledged entries.
+// noticeOwnTornLog checks whether this node's own log may have lost acknowledged entries. If so, the vote that
+// this node casts for itself is marked as untrusted.
 func (e *Election) noticeOwnTornLog() {
 	if e.Replica.LostIn() != 0 && !e.covers(e.Replica.LostIn()) {
 		e.distrust(e.Replica.Self)
@@ -92,8 +95,8 @@ func (e *Election) noticeOwnTornLog() {
 // noticeTorn uses a voter's reply to record which nodes may have lost entries that this node lacks.
 //
 // The voter may report its own loss. Or the voter's log may reveal that another node has lost entries.
-// Say this log ends at 8@1.n1, and the voter's at 9@1.n1. Only n1 writes in term 1.n1, so n1 had
-// entry 9 too. If n1 votes for this node all the same, it has lost that entry.
+// Say this log ends at 8@1.n1 (entry 8, of term 1.n1), and the voter's ends at 9@1.n1. Only n1 writes in
+// term 1.n1, so n1 once had entry 9 too. If n1 still votes for this node, then n1 has lost entry 9.
 func (e *Election) noticeTorn(from node.ID, reply RequestVoteReply) {
 	if e.Replica.Log.Last().Before(reply.LastLog) {
 		e.distrust(reply.LastLog.Term.Leader())
@@ -103,15 +106,15 @@ func (e *Election) noticeTorn(from node.ID, reply RequestVoteReply) {
 	}
 }
 
-// covers reports whether this node is sure to have every committed entry that another node may have lost,
-// given that the other node acknowledged those entries in the term lostIn or earlier.
+// covers reports whether this node is sure to have every committed entry that another node may have lost.
+// The parameter lostIn is the latest term in which the other node can have acknowledged the lost entries.
 func (e *Election) covers(lostIn node.Term) bool {
 	whole := e.Replica.LostIn() == 0 && !slices.Contains(e.torn, e.Replica.Self)
 	return eligible.Covers(e.Replica.Self, e.Replica.Log.Last(), whole, lostIn)
 }
 
-// distrust records that a node may have lost entries which this node lacks. The record is kept until
-// there is a leader again.
+// distrust marks the given node's vote as untrusted: that node may have lost entries that are missing from this
+// node's log too. The mark lasts until there is a leader again.
 func (e *Election) distrust(id node.ID) {
 	if !slices.Contains(e.torn, id) {
 		e.torn = append(e.torn, id)

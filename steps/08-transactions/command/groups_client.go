@@ -67,8 +67,8 @@ func (g *groupFlags) identify(uid int) {
 		g.book.Identify(g.host.Cluster, "")
 	}
 
-	// A node that was started by hand with -serve sends no user ID: its peers may be on machines where the same
-	// user has a different ID.
+	// A node that was started by hand with -serve sends no operating-system user ID. Its peers may run on other
+	// machines, where the same user can have a different ID.
 	startedByHand := g.serves && !g.host.WithParent
 	if !startedByHand {
 		g.book.IdentifyUser(strconv.Itoa(uid), !given["cluster"])

@@ -8,7 +8,8 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// A transaction record is stored either as the encoded prepare or hold request, or as an outcome and a checksum:
+// A transaction record has one of two forms. While the transaction is undecided, the record is its encoded request
+// ("prepare" or "hold"). Afterwards, the record is the outcome and a checksum of that request:
 //
 //	2pc prepare 2:T9 1:a txn put 3:zoe 3:110
 //	committed 5f0c…
@@ -29,7 +30,7 @@ func parseRecord(it kv.Item) txnRecord {
 	}
 }
 
-// decodePrepared decodes the prepare or hold request in the value of a transaction record.
+// decodePrepared decodes the record of an undecided transaction, and returns the "prepare" or "hold" request in it.
 func decodePrepared(value []byte) Request {
 	req, err := Decode(value)
 	if err != nil {

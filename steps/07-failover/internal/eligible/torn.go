@@ -1,6 +1,7 @@
-// Package eligible has two exceptions to the rule that a voter with the votes of a quorum may lead. A quorum
-// may not be enough if a voter has lost the end of its log (torn.go), and a node that is being removed may have
-// to lead although it is not a voter (leaving.go). The election and the control plane apply the same rules.
+// Package eligible holds two exceptions to the usual rule that a voter becomes leader when a quorum votes for it.
+// First, a quorum's votes are not always enough if a voter has lost the end of its log (torn.go). Second, a node
+// that is being removed sometimes has to lead, although it is no longer a voter (leaving.go). The election and
+// the control plane both apply these exceptions.
 package eligible
 
 import (
@@ -10,9 +11,9 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// An election trusts that a voter still has every entry it acknowledged. A torn node, whose log has
-// lost its end, may not. Say n1 leads term 1.n1 and commits entry 9 with n2, while n3 lags behind.
-// Then n2 restarts, finds the frame of entry 9 garbled, and cuts it off:
+// An election assumes that a voter still has every entry it acknowledged. That can be false for a torn node:
+// one whose log has lost its last entries. Say n1 leads term 1.n1 and commits entry 9 with n2, while n3 lags
+// behind. Then n2 restarts, finds the frame of entry 9 garbled, and truncates it:
 //
 //	n1  … 8 9
 //	n2  … 8     torn in term 1.n1
@@ -53,7 +54,8 @@ func Conclusive(voters, votes []members.Voter, torn []node.ID) bool {
 	return noneTorn || members.Majority(voters, whole) || unanimous(voters, votes)
 }
 
-// unanimous reports whether votes includes every voter. It compares only node IDs, so a vote from a replaced disk counts.
+// unanimous reports whether every voter has voted. It compares only node IDs and ignores disk IDs, so a node's
+// vote counts even if its disk has been replaced.
 func unanimous(voters, votes []members.Voter) bool {
 	for _, voter := range voters {
 		saidYes := slices.ContainsFunc(votes, func(v members.Voter) bool { return v.ID == voter.ID })

@@ -30,9 +30,9 @@ func (c *Client) ShardMap(ctx context.Context) (rebalance.State, error) {
 	return report.State, c.adopt(report.ShardMap)
 }
 
-// Move makes goal.From the first key of the group named goal.Name, in as many small moves as that takes. It calls
-// the function progress after each of them. goal.At is needed only for a new group that is not in the client's
-// shard map file.
+// Move shifts a split point, so that the key range of the group goal.Name begins at the key goal.From. It does so in
+// a series of small moves, and calls the progress callback after each one. The address goal.At is needed only for a
+// new group that is not in the client's shard map file.
 //
 // Move may be stopped at any point, by ctx or by a crash of the client. The split point then stays where the last small
 // move put it. If a small move is unfinished, the next request for one of its frozen keys finishes it.
@@ -77,8 +77,9 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 	}
 }
 
-// checkRunning returns an error if the parameter goal names a new group that does not answer. The first group
-// would refuse to plan that move too, but so slowly that the client would time out without learning why.
+// checkRunning returns an error if the target of a move (the parameter goal) is a new group that does not answer.
+// The first group, which plans all moves, would refuse such a move too. But its refusal takes so long that the
+// client would time out without learning the reason.
 func (c *Client) checkRunning(ctx context.Context, sm rebalance.ShardMap, goal Group) error {
 	if _, known := sm.Named(goal.Name); known || goal.At == "" {
 		return nil
@@ -113,8 +114,9 @@ func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
 	}
 }
 
-// errForgotten is the error for a move that some group refuses as too late, although the first group knows of no later
-// move. The cause is that a group has lost part of its log, as in a restore from a backup.
+// errForgotten is returned when some group refuses a move because it knows of a later one, yet the first group, which
+// plans all moves, knows of no later move. That happens only if a group has lost part of its log, as in a
+// restore from a backup.
 var errForgotten = errors.New(`a group has heard of a move that the first group has not; "groups" shows which of them has gone back in time`)
 
 // awaitPhase is like sendPhase, but retries the copy phase once after a timeout. On a slow link, the largest

@@ -6,16 +6,16 @@ import (
 )
 
 var (
-	// ErrTooEarly is wrapped by the error for a phase of a move whose previous phase has not happened.
+	// ErrTooEarly means that a phase of a move was requested before the previous phase had happened.
 	ErrTooEarly = errors.New("too early")
-	// ErrTooLate is wrapped by a phase's error if a later move has begun, or another plan has this move's number.
+	// ErrTooLate means that a later move has begun, or that a different plan has already taken this move's number.
 	ErrTooLate = errors.New("too late")
 )
 
 // Report is a group's sharding state, as it is sent to other groups and to clients.
 type Report struct {
 	State
-	Items []Item `json:"items,omitempty"` // the keys that the group is moving, if they were asked for
+	Items []Item `json:"items,omitempty"` // the keys that the group is moving; set only if the caller asked for them
 
 	// The next two fields are set only if the group has missed a move or belongs to another store: see State.Warning.
 	Keys   int `json:"keys,omitempty"`   // how many keys the group has
@@ -25,9 +25,9 @@ type Report struct {
 // Ask fetches the report of a group. If withItems is set, the report includes the keys that are being moved.
 type Ask func(g Group, withItems bool) (Report, error)
 
-// Check validates r, a client's request to run a phase, and returns the entry to log. The parameter own is this
-// group's state. Check does not trust the client: it asks the group that runs the previous phase whether that phase
-// has happened. Before it deletes the moved keys, for example, the source asks whether the destination serves them.
+// Check validates r, a client's request to run a phase of a move, and returns the entry to log. The parameter own is
+// this group's state. Check does not trust the client: it confirms the previous phase with the group responsible for
+// that phase. For example, before the source group deletes the moved keys, it asks whether the destination serves them.
 //
 // A phase is never undone, so the answer is still true when the entry is applied, however late that is.
 func Check(own State, r Request, ask Ask) (Entry, error) {
@@ -53,8 +53,8 @@ func Check(own State, r Request, ask Ask) (Entry, error) {
 	if own.reached(r.Move, r.Do) {
 		return Entry{Do: r.Do, Move: m}, nil // a duplicate, so applying the entry changes nothing
 	}
-	// Before freezing keys, check that the destination group is reachable. A move cannot be undone, so the keys
-	// would otherwise stay frozen for as long as the destination is down.
+	// Before freezing keys, check that the destination group is reachable. A move cannot be undone. So if the
+	// destination were down, the keys would stay frozen until it came back.
 	if r.Do == Freeze {
 		if _, err := ask(m.Where(Take), false); err != nil {
 			return Entry{}, err
@@ -91,8 +91,8 @@ func checkPlan(own State, r Request, ask Ask) (Entry, error) {
 	return plan, checkKeyRanges(own.ShardMap, m, ask)
 }
 
-// maxPlan limits the size in bytes of a move's encoded plan. The copy phase transfers the plan along with the keys.
-// If the two together were too large for the destination group to read, the keys would stay frozen.
+// maxPlan limits the size in bytes of a move's encoded plan. The copy phase sends the plan and the keys in one message.
+// If that message were too large for the destination group to read, the move could never finish.
 var maxPlan = MaxBytes / 2
 
 // findMove returns move n. If this group has not heard of that move yet, it asks the first group.
@@ -118,7 +118,7 @@ func checkPrevious(m Move, phase Phase, ask Ask) (Entry, error) {
 	return Entry{Do: phase, Move: report.Move, Items: report.Items}, report.expect(m.Number(), previous)
 }
 
-// expect returns an error if this group knows of a move later than n, or has not seen move n reach the given phase.
+// expect checks that move n is the latest move known to this group, and has reached the given phase. If not, it returns an error.
 func (s State) expect(n int, phase Phase) error {
 	switch {
 	case s.fences(n):

@@ -16,7 +16,7 @@ import (
 // Progress is the latest move and phase that one group knows of.
 type Progress struct {
 	Group string `json:"group"`          // the group that reported this progress
-	Move  Move   `json:"move"`           // the latest move; if the group knows of no phase, only Move.ShardMap is set
+	Move  Move   `json:"move"`           // the latest move known to that group; if Phase is "", only Move.ShardMap is set
 	Phase Phase  `json:"step,omitempty"` // the latest phase of that move
 }
 
@@ -29,7 +29,7 @@ func (s State) progress() Progress {
 }
 
 // lastPhaseOf returns the latest phase of p.Move that the named group must have applied, given that the move has
-// reached p.Phase. It returns "" if none of the phases so far runs at that group.
+// reached p.Phase. It returns "" if that group has had no part in the move so far.
 func (p Progress) lastPhaseOf(group string) Phase {
 	for _, phase := range slices.Backward(phases[:p.Phase.index()+1]) {
 		if p.Move.Where(phase).Name == group {
@@ -39,7 +39,8 @@ func (p Progress) lastPhaseOf(group string) Phase {
 	return ""
 }
 
-// stateOf returns the state that the named group would have if it had applied its phases of every move, up to p.Phase of p.Move.
+// stateOf returns the state that the named group should have by now. That is its state after all earlier moves,
+// and after its own part in p.Move up to p.Phase.
 func (p Progress) stateOf(group string) State {
 	if p.Phase == "" {
 		return State{Group: group, ShardMap: p.Move.ShardMap}
@@ -56,20 +57,26 @@ func (p Progress) stateOf(group string) State {
 // isForeign reports whether the group that reported p belongs to a different store from this group.
 func (s State) isForeign(p Progress) bool { return !s.ShardMap.sameStore(p.Move.ShardMap) }
 
-// hasMissed reports whether p, another group's progress, shows that this group's log lacks a move or a phase, or belongs
-// to a different store. The caller must have read s later than it read p; otherwise s might merely be out of date.
+// hasMissed compares this group's state with p, the progress that another group has reported. It reports whether
+// this group has missed a move or a phase, or whether the two groups belong to different stores.
+//
+// The caller must fetch p first and read s afterwards. Otherwise s could look incomplete just because it is older.
 func (s State) hasMissed(p Progress) bool { return s.lacks(p) || s.knowsOtherMove(p) }
 
-// lacks reports whether p, another group's progress, comes from a different store, or shows a move or phase that is
-// missing from this group's log. Unlike hasMissed, it does not notice two different moves with the same number.
+// lacks is like hasMissed, but does not notice two different moves with the same number. It reports whether the
+// other group's progress p shows a move or phase that is missing from this group's log. It also returns true if the
+// two groups belong to different stores.
 func (s State) lacks(p Progress) bool {
 	return s.isForeign(p) || s.lacksPhaseOf(p) || s.lacksMoveBefore(p)
 }
 
-// knowsOtherMove reports whether this group and the group that reported p know two different moves with the same
-// number. That happens when the group that plans moves is restored from a backup and reuses a move number, because no
-// group that remembers the number answers. Each group then lacks the other's move. The moves' key ranges are not compared,
-// because the freeze phase may shrink a range.
+// knowsOtherMove reports whether this group's latest move and p.Move are different moves with the same number.
+// Each of the two groups has then missed the other's move.
+//
+// Say the group that plans moves is restored from a backup, and so forgets move 7. If the groups that remember
+// move 7 are down, it plans a new move 7.
+//
+// The moves' key ranges are not compared, because the freeze phase can shrink the range of one and the same move.
 func (s State) knowsOtherMove(p Progress) bool {
 	own := s.progress()
 	if own.Phase == "" || p.Phase == "" || own.Move.Number() != p.Move.Number() {
@@ -86,10 +93,14 @@ func (s State) lacksPhaseOf(p Progress) bool {
 	return due != "" && !s.reached(n, due) && !knowsLaterMove
 }
 
-// lacksMoveBefore reports whether this group has lost all or part of a move that came before p.Move, which another group
-// has reported. All earlier moves are finished, so this group must not be in the middle of one, and must have the key
-// range that they produced. Only the first group in the shard map, which plans the moves, has to know them all. Any
-// other group need not know the moves in which it had no part.
+// lacksMoveBefore reports whether this group has lost all or part of a move earlier than p.Move, the move that another
+// group has reported. All earlier moves are finished. So if this group has not heard of p.Move, there are three signs
+// of a loss:
+//   - This group is the first in the shard map. That group plans every move, so it should know p.Move.
+//   - This group is still in the middle of an earlier move.
+//   - This group does not serve the key range that the moves should have left it with.
+//
+// Otherwise nothing is lost: a group need not know of moves in which it had no part.
 func (s State) lacksMoveBefore(p Progress) bool {
 	hasHeard := s.progress().Move.Number() >= p.Move.Number()
 	plansEveryMove := s.Group == s.ShardMap.Groups[0].Name
@@ -98,8 +109,9 @@ func (s State) lacksMoveBefore(p Progress) bool {
 	return !hasHeard && (plansEveryMove || inEarlierMove || hasOtherKeys)
 }
 
-// prefers reports whether p is better evidence than q of which moves this group has missed; both come from other groups.
-// Progress from this group's own store beats progress from another store. Otherwise, the later move or phase wins.
+// prefers chooses between two progress reports from other groups. It reports whether p says more than q about what
+// this group has missed. A report from this group's own store beats a report from another store. Otherwise, the
+// report with the later move or phase wins.
 func (s State) prefers(p, q Progress) bool {
 	if q.Group == "" {
 		return true
@@ -137,9 +149,11 @@ func Compare(own State, others []State) (Rejoin, bool) {
 	return Rejoin{Missed: missed, Wait: true, OtherMove: own.knowsOtherMove(missed)}, due
 }
 
-// canClearMissed reports whether this group turns out to have missed nothing after all. The parameter said holds
-// the progress that each group has reported. The result is true when the group that reported s.Missed has since
-// joined this store, or has been restored from a backup too.
+// canClearMissed reports whether s.Missed can be cleared, because this group turns out to have missed nothing.
+// The map parameter holds the latest progress of each group that answered, by group name.
+//
+// s.Missed can become obsolete in two ways. The group that reported it may have belonged to another store, and
+// joined this store since. Or the groups that knew of the move may have been restored from backups too.
 func (s State) canClearMissed(said map[string]Progress) bool {
 	agrees := func(group string) bool {
 		p, answered := said[group]

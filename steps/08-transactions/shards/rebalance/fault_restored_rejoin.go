@@ -8,21 +8,25 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Rejoin is the log entry with which a group records that it has missed a move (in State.Missed), clears that
-// record, or catches up with the missed moves. Compare and CheckRejoin create these entries.
+// Rejoin is a log entry about moves that this group has missed. It does one of three things: it records a missed move
+// in State.Missed, it clears that field, or it makes the group catch up with the missed moves. Compare and
+// CheckRejoin create these entries.
 type Rejoin struct {
-	Missed   Progress `json:"missed,omitzero"`    // the other group's progress, which shows the missed move; zero clears a State.Missed that came from another store
-	Withdraw bool     `json:"withdraw,omitempty"` // whether to clear State.Missed, which has proved wrong
+	// Missed is another group's progress report, which shows the move that this group has missed. If Missed is zero,
+	// the entry clears State.Missed, but only if State.Missed was reported by a group of another store.
+	Missed   Progress `json:"missed,omitzero"`
+	Withdraw bool     `json:"withdraw,omitempty"` // whether to clear State.Missed, because the group turns out to have missed nothing
 	Accept   bool     `json:"accept,omitempty"`   // whether an operator has agreed to change the group's key range
 
-	// The flags below were added by later releases. Older entries lack them, and so replay as they first ran.
-	Wait  bool `json:"wait,omitempty"`  // only set State.Missed and wait for an operator, even if the missed move left this group's keys alone
-	Label bool `json:"label,omitempty"` // label quarantined keys with the store that they come from
+	// Later releases added the flags below, each to change how the entry is applied. In an older log entry the flags
+	// are false, so replaying that entry has the same effect as it had originally.
+	Wait  bool `json:"wait,omitempty"`  // if set, record the missed move and wait for an operator, even if the move did not affect this group's keys
+	Label bool `json:"label,omitempty"` // if set, label each quarantined key with the store that it came from
 
-	OtherMove bool `json:"other_move,omitempty"` // a different move with the same number as Missed.Move also counts as a missed move
+	OtherMove bool `json:"other_move,omitempty"` // if set, Missed.Move counts as missed even if this group knows a different move with the same number
 
-	LeaveAside bool `json:"leave_aside,omitempty"` // release a quarantined key only if the group returns to the store that the key came from
-	Return     bool `json:"return,omitempty"`      // if LeaveAside is false: release quarantined keys that have no store label when the group regains their range
+	LeaveAside bool `json:"leave_aside,omitempty"` // if set, a key leaves quarantine only when the group returns to the store that the key came from
+	Return     bool `json:"return,omitempty"`      // if set without LeaveAside, a key with no store label leaves quarantine when the group owns its range again
 }
 
 // catchUpEntry returns the entry that makes a group catch up with the moves that it has missed. The parameter own is
@@ -32,15 +36,17 @@ func catchUpEntry(own State, missed Progress) Rejoin {
 	return Rejoin{Missed: missed, Accept: true, Label: true, LeaveAside: true, OtherMove: otherMove}
 }
 
-// CheckRejoin returns the entry that a group must log when an operator tells it to rejoin. The parameter own is the
-// group's state, with own.Missed set. That field may be out of date, so CheckRejoin fetches the other groups' states again.
+// CheckRejoin returns the entry that a group must log when an operator tells it to rejoin its store. The parameter own
+// is the group's state, in which Missed must be set. Missed may be out of date, so CheckRejoin fetches the other
+// groups' states again.
 func CheckRejoin(own State, ask Ask) (Rejoin, error) {
 	if !own.isForeign(own.Missed) {
 		return checkMissed(own, ask)
 	}
 
-	// The group that reported own.Missed belonged to another store, but may have joined ours since, so fetch its
-	// state again. Otherwise this group could join that group's former store, and the two would merely swap stores.
+	// own.Missed was reported by a group of another store. That group may have joined our store since, so fetch its
+	// state again. Otherwise this group could join the store that the other group has just left, and the two groups
+	// would still be in different stores.
 	g, _ := own.ShardMap.Named(own.Missed.Group)
 	other, err := ask(g, false)
 	if err != nil || !own.isForeign(other.progress()) {
@@ -50,9 +56,9 @@ func CheckRejoin(own State, ask Ask) (Rejoin, error) {
 }
 
 // checkMissed is the part of CheckRejoin for a group that has missed a move of its own store. It confirms that
-// another group still knows of the move, because the others may have been restored too since State.Missed was
-// set. A move that is in no group's log must not be adopted: the key ranges would change, but the keys would
-// not move.
+// another group still knows of the move. The other groups may have been restored from backups too since
+// State.Missed was set, and then no log has the move. Catching up with such a move would change the key ranges
+// without moving the keys.
 func checkMissed(own State, ask Ask) (Rejoin, error) {
 	var missed Progress
 	var silent error
@@ -64,7 +70,8 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 			continue
 		}
 		switch p := other.progress(); {
-		// Group g is running on another store's data. Its real data may contain the move, so treat g as not having answered.
+		// Group g was started on another store's directories. Its own directories may contain the move, so this
+		// answer proves nothing: treat it as no answer.
 		case other.Joined() && own.isForeign(p):
 			silent = fmt.Errorf("%w rejoin: group %q may know of move %d, but runs on the directories of another store; start it on its own, or on empty ones if those are lost",
 				kv.ErrInvalid, g.Name, own.Missed.Move.Number())
@@ -86,9 +93,10 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 	}
 }
 
-// applyRejoin sets or clears State.Missed, or catches up with the missed moves. Catching up needs an
-// operator's consent, because the operator may still find the right directories, or restore the other groups
-// too. Until then, the group only stops serving the disputed keys.
+// applyRejoin applies a Rejoin entry: it sets or clears State.Missed, or catches up with the missed moves.
+// Catching up needs an operator's consent, because the operator may prefer another fix: finding this group's
+// up-to-date directories, or restoring the other groups too. Until the operator decides, the group just stops
+// serving the keys whose owner is in dispute.
 func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 	now := m.State
 	noted := now
@@ -109,8 +117,8 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 		return m.save(v, noted)
 	}
 
-	// Defer the entry while a prepared transaction has locked keys that the group would lose, because that
-	// transaction must still be able to commit here. applyFreeze waits for the same reason.
+	// Don't catch up yet if a prepared transaction has locked keys that the group would lose. That transaction
+	// must still be able to commit in this group. applyFreeze waits for the same reason.
 	if slices.ContainsFunc(m.Open, func(p twophase.Request) bool { return !noted.Serves(*p.Txn) }) {
 		m.save(v, noted)
 		return kv.Result{}
@@ -118,8 +126,8 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 	return m.catchUp(v, r)
 }
 
-// withdraws reports whether r, an entry that clears State.Missed, refers to the current value of s.Missed. It is false
-// if r was meant to clear an earlier value, which has since been replaced.
+// withdraws reports whether the entry r should clear s.Missed. It returns false if s.Missed has been replaced
+// since r was created, because r was meant to clear the earlier value.
 func (r Rejoin) withdraws(s State) bool {
 	if r.Missed.Group == "" {
 		return s.isForeign(s.Missed)
@@ -127,8 +135,8 @@ func (r Rejoin) withdraws(s State) bool {
 	return !s.prefers(s.Missed, r.Missed) && !s.prefers(r.Missed, s.Missed)
 }
 
-// catchUp gives this group the state that it would have if it had missed no move. It deletes no value:
-// the keys that it may no longer serve are quarantined.
+// catchUp gives this group the state that it would have if it had missed no move. No value is deleted:
+// keys that the group no longer owns are quarantined (kept, but not served).
 func (m *Map) catchUp(v kv.Version, r Rejoin) kv.Result {
 	next := r.Missed.stateOf(m.State.Group)
 	now := max(v, r.Missed.Move.Clock+1) // make this group's versions jump past those of the move's source group, as applyTake does

@@ -31,12 +31,14 @@ type State struct {
 	Frozen bool  `json:"frozen,omitempty"` // whether this group has stopped serving Move.Span, though it still owns it
 
 	Changed kv.Version `json:"changed,omitempty"` // the version at which keys last moved into or out of this group
-	Ahead   kv.Version `json:"ahead,omitempty"`   // added to a log index to get the entry's version: see applyTake
+	// Ahead is how far this group's versions are ahead of its log indexes: an entry's version is its index plus Ahead.
+	// It grows when keys arrive from a group with higher versions: see applyTake.
+	Ahead kv.Version `json:"ahead,omitempty"`
 
-	Missed Progress `json:"missed,omitzero"` // another group's progress, if it shows a move or phase that this group's log lacks: see Rejoin
+	Missed Progress `json:"missed,omitzero"` // set if this group has missed a move or phase; holds the other group's report that revealed it: see Rejoin
 	Aside  int      `json:"aside,omitempty"` // how many keys have been quarantined
 
-	Waiting bool `json:"waiting,omitempty"` // whether the group was restored from a backup, and serves no keys until all other groups have answered
+	Waiting bool `json:"waiting,omitempty"` // true after a restore from a backup, until all other groups have answered; meanwhile the group serves no keys
 }
 
 // Tree gives read access to the keys of a Map, or of one of its read snapshots.
@@ -70,8 +72,9 @@ func (s State) Owns(need mvcc.Txn) bool {
 // Waits reports whether the given transaction uses a key that a move has frozen, and so has to wait for the move to end.
 func (s State) Waits(need mvcc.Txn) bool { return s.Frozen && s.Move.Span.Touches(need) }
 
-// Disputes reports whether the given transaction uses a disputed key: this group and another disagree about who owns it
-// (see Warning). While a restored group is waiting to hear from the others, every key counts as disputed.
+// Disputes reports whether the given transaction uses a disputed key. A key is disputed if this group and another
+// group disagree about who owns it (see Warning). While a restored group is waiting to hear from the other groups,
+// every key counts as disputed.
 func (s State) Disputes(need mvcc.Txn) bool {
 	if s.Waiting {
 		return true
@@ -79,8 +82,8 @@ func (s State) Disputes(need mvcc.Txn) bool {
 	return s.Missed.Group != "" && slices.ContainsFunc(s.disputed(), func(span Span) bool { return span.Touches(need) })
 }
 
-// Serves reports whether this group may read and write all keys of the given transaction: it owns them, and none is
-// frozen by a move or disputed with another group.
+// Serves reports whether this group is allowed to read and write all keys of the given transaction. The group must
+// own the keys, and they must not be frozen by a move or disputed with another group.
 func (s State) Serves(need mvcc.Txn) bool { return s.Owns(need) && !s.Waits(need) && !s.Disputes(need) }
 
 // served returns the key range that this group serves: the range that it owns, without the frozen keys.

@@ -10,9 +10,9 @@ import (
 	"zeyrho/steps/03-server/server"
 )
 
-// A shard map file may list a node of another store by mistake. So every request to a group names the cluster
-// that it is meant for, as given by the flag -cluster, and a node refuses requests that are meant for another.
-// A request that names no cluster, such as curl's, is served.
+// A shard map file may list a node of another store by mistake. So every request to a group carries the name of
+// the cluster that the sender wants to reach, from the flag -cluster. A node refuses a request that names a
+// different cluster. It serves a request that names no cluster, such as one from curl.
 
 const (
 	// clusterHeader is the HTTP header that carries a cluster's name and protocol version: see clusterValue. A
@@ -68,8 +68,9 @@ func (b *Book) Foreign(address string) bool {
 	return b.foreign[address]
 }
 
-// Wrap returns a transport that adds the cluster's name to each request's headers, and also the user ID and store ID
-// if IdentifyUser has set onlyOwn. The transport records in the book what each response's headers say about the node.
+// Wrap returns a transport that adds the cluster's name to the headers of each request. If IdentifyUser was called
+// with onlyOwn set, the transport also adds the user ID and the store ID. It passes the headers of each response
+// to recordResponse, so that the book learns which cluster and user the node belongs to.
 func (b *Book) Wrap(t http.RoundTripper) http.RoundTripper { return clusterTransport{t, b} }
 
 type clusterTransport struct {

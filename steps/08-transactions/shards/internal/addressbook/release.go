@@ -15,10 +15,12 @@ import (
 	"zeyrho/steps/05-replication/transport"
 )
 
-// Groups that run different releases refuse each other's requests, by the same means as the nodes of one
-// group: the protocol version is prefixed to the cluster's name, and every release compares cluster names.
+// Groups that run different releases must refuse each other's requests. They detect this as the nodes within one
+// group do: the protocol version is sent as a prefix of the cluster's name. Every release, however old, refuses
+// a cluster name that differs from its own.
 //
-// A client need not know the protocol version. It names no cluster, or copies the header Cluster of its first response.
+// A client need not know the protocol version. Either it sends no Cluster header, or it repeats the Cluster header
+// of the first response that it got.
 
 // warnEvery is the minimum interval between two warnings that a group runs a different release of this program.
 const warnEvery = time.Minute
@@ -54,8 +56,9 @@ func (b *Book) refuseOtherRelease(address string) *server.Problem {
 	return p
 }
 
-// explainOtherRelease replaces the error message in resp, if a node that runs another release has refused request r. An
-// older release may not know about protocol versions, so its own message would wrongly blame the cluster name.
+// explainOtherRelease checks whether resp is a refusal from a node that runs a different release. If so, it replaces
+// the error message in resp. An older release may know nothing of protocol versions, and would then wrongly
+// report that the cluster name is wrong.
 func (b *Book) explainOtherRelease(r *http.Request, resp *http.Response) {
 	refused := resp.StatusCode == http.StatusServiceUnavailable
 	if !refused || !isOtherRelease(r.Header.Get(clusterHeader), resp.Header.Get(clusterHeader)) {

@@ -21,10 +21,12 @@ import (
 // see rebalance/fault_restored_missed.go. The group logs the forgotten move in State.Missed. That field
 // stays set until an operator lets the group rejoin, or until a later comparison shows that nothing was missed.
 
-// compare asks the other groups which moves of keys they know of, and logs any move or phase that this group has
-// missed. Every node calls it before serving its first request, and a leader keeps calling it. It does not wait
-// for groups that do not answer; otherwise no group could start while another is down. Only a group that knows
-// that it was restored waits for them: see fault_restored_wait.go.
+// compare asks the other groups which moves of keys they know of. If this group has missed a move or a phase, compare
+// records that in the replicated log. Every node calls compare before serving its first request, and a leader
+// keeps calling it.
+//
+// compare does not wait for groups that do not answer, or else no group could start while another is down. The
+// exception is a group that knows it was restored from a backup: see fault_restored_wait.go.
 func (s *Store) compare(ctx context.Context) error {
 	if s.book == nil {
 		return nil
@@ -64,10 +66,10 @@ func (s *Store) compare(ctx context.Context) error {
 // if there is one. The parameter own is this group's latest state. The parameter suspected is the entry that the
 // first comparison produced, perhaps from stale states.
 //
-// A stale state of another group is enough to set State.Missed, because a phase is never undone. It is not enough
-// to clear State.Missed: that group may have heard of the move since. The caller has fetched the latest states only
-// if the first comparison already asked to clear the field. So an entry that clears it is logged only if both
-// comparisons produced that same entry.
+// Another group's state is good enough to set State.Missed even if that state is stale, because a phase is never
+// undone. But clearing State.Missed needs fresh states: the other group may have heard of the move since it answered.
+// The caller fetches fresh states only if the first comparison asked to clear the field. So logIfConfirmed logs an
+// entry that clears the field only if the first comparison produced the same entry.
 func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, own rebalance.State, others []rebalance.State) error {
 	entry, due := rebalance.Compare(own, others)
 	withdrawsOnOldStates := entry.Withdraw && !reflect.DeepEqual(entry, suspected)
@@ -83,7 +85,7 @@ func (s *Store) logIfConfirmed(ctx context.Context, suspected rebalance.Rejoin, 
 func (s *Store) latestStates(ctx context.Context, own rebalance.State, others []rebalance.State) (latest []rebalance.State) {
 	for _, other := range others {
 		g, hasShare := other.ShardMap.Named(other.Group)
-		if !hasShare { // a rejoin may have removed the group from its own shard map; State.Missed still has its address
+		if !hasShare { // a group that has rejoined can be missing from its own shard map, so take its address from own.Missed
 			g, _ = own.Missed.Move.ShardMap.Named(other.Group)
 		}
 		g.Name = other.Group // g is empty if neither shard map lists the group
@@ -152,8 +154,8 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 		return 0, err
 	}
 	r, err := s.logChange(ctx, entry.Record())
-	// State.Missed holds only one disagreement with another group. The entry has cleared it, so compare again to find
-	// any further disagreement, such as a group that belongs to a different store.
+	// State.Missed records only one problem at a time. If the entry has just cleared it, compare the groups again.
+	// There may be a second problem, such as a group that belongs to a different store.
 	if err == nil && entry.Withdraw {
 		err = s.compare(ctx)
 	}
