@@ -13,8 +13,8 @@ import (
 // Any web page can make a browser send requests to a server on the same machine. This server serves no
 // pages of its own, so it trusts no request that comes from a page.
 
-// writesForPage reports whether a browser sent r on behalf of a web page and r would change
-// something. That includes a page whose own host name resolves to this server.
+// writesForPage reports whether r is a write that a browser sent on behalf of a web page. Every page counts,
+// even one whose host name resolves to this server.
 func writesForPage(r *http.Request) bool {
 	reads := r.Method == http.MethodGet || r.Method == http.MethodHead || r.Method == http.MethodOptions
 	site := r.Header.Get("Sec-Fetch-Site")
@@ -23,18 +23,20 @@ func writesForPage(r *http.Request) bool {
 
 // hasForeignHost reports whether r came over loopback with a Host header that is not one of this server's names.
 //
-// A browser lets a page read only from the page's own host. But whoever owns that name can point it at
-// 127.0.0.1 (DNS rebinding), and then only the Host header reveals the attack. A name without a dot is
-// no safer: anybody on the local network can answer a lookup for it.
+// A browser lets a page read only from the host name that the page came from. But an attacker who owns that name
+// can point it at 127.0.0.1 (DNS rebinding), and then only the Host header reveals the attack. Names without a dot
+// are not trusted either, because anybody on the local network can answer a DNS lookup for such a name.
 func (s *Server) hasForeignHost(r *http.Request) bool {
 	local, _ := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
 	overLoopback := local != nil && local.IP.IsLoopback()
 	return overLoopback && !s.isOwnName(hostName(r.Host))
 }
 
-// isOwnName reports whether name is a host name that an attacker's page cannot have: a configured name,
-// an IP address, an empty name, which no browser sends, or localhost and its subdomains, which browsers
-// resolve to loopback themselves (RFC 6761).
+// isOwnName reports whether the given host name is safe, because an attacker's web page cannot have it. These are safe:
+//   - the names in Config.Hosts
+//   - IP addresses
+//   - the empty name, which no browser sends
+//   - localhost and its subdomains, which browsers resolve to loopback without asking DNS (RFC 6761)
 func (s *Server) isOwnName(name string) bool {
 	if name == "" || name == "localhost" || strings.HasSuffix(name, ".localhost") {
 		return true
@@ -70,7 +72,7 @@ func OwnHosts(listen string, advertised ...string) []string {
 		}
 	}
 
-	host, _, _ := net.SplitHostPort(listen) // no error: Listen has already accepted this address
+	host, _, _ := net.SplitHostPort(listen) // cannot fail, because Listen has already accepted this address
 	everywhere := host == "" || net.ParseIP(host).IsUnspecified()
 	if machine, err := os.Hostname(); err == nil && everywhere {
 		hosts = append(hosts, machine)

@@ -6,9 +6,9 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Answer looks up a request, and changes nothing. The request is fresh (not yet executed) only if its session
-// is known and its number is higher than the session's last. The caller must then apply it and call Record.
-// Otherwise r and err are its answer, and a non-nil err wraps kv.ErrUnknown or ErrReused.
+// Answer checks whether a request is fresh (not yet executed), and changes nothing. A request is fresh if its session is
+// known and its number is higher than the session's last. The caller must execute a fresh request and then call Record.
+// For any other request, r and err are the answer to send. A non-nil err wraps kv.ErrUnknown or ErrReused.
 func (t *Table) Answer(id Identity) (r kv.Result, fresh bool, err error) {
 	last, known := t.slots[id.Session]
 	switch {

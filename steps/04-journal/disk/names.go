@@ -8,7 +8,7 @@ import (
 )
 
 // names tracks the expected path of each open file, so that Sync can notice if the file was removed or
-// moved. That is the path at which it was opened, unless Dir.Rename has changed it since.
+// moved. The expected path is the one at which the file was opened, or the one to which Dir.Rename has moved it.
 type names struct {
 	mu    sync.Mutex
 	paths map[*os.File]string

@@ -11,8 +11,9 @@ type Recovery struct {
 	Torn     *Torn // the partial write that Open truncated from the end of the journal, or nil
 }
 
-// Torn describes a torn (partial) write that Open truncated from the end of a journal. Its bytes were
-// never reported as durable, unless Open mistook corruption of synced bytes for a torn write.
+// Torn describes a torn (partial) write that Open truncated from the end of a journal. Normally those bytes were
+// never reported as durable. The exception is a last frame that was synced and later corrupted: Open can mistake
+// such a frame for a torn write.
 type Torn struct {
 	File  string // name of the file that was truncated
 	At    int64  // the file offset at which the file was truncated

@@ -16,7 +16,7 @@ import (
 // determines the rest:
 //
 //	1  settings         the first entry: the maximum number of sessions (8 bytes),
-//	                    then the incarnation, which is part of their names
+//	                    then the incarnation, the prefix of all session names
 //	2  command          the command; see package codec
 //	3  numbered command length of the session's name (a uvarint), the name,
 //	                    the number (8 bytes), the command

@@ -11,7 +11,7 @@ import (
 // never change.
 type Settings struct {
 	Sessions    int    // maximum number of sessions
-	Incarnation string // the prefix of all session names, which tells this store's sessions from another store's
+	Incarnation string // the prefix of all session names; it distinguishes this store's sessions from those of another store
 }
 
 // maxSessions is the upper limit for Settings.Sessions. It fits in an int on every platform.

@@ -11,24 +11,31 @@ package node
 // follower that lags, and an operator who compares only n2 and n3 would not know that 9 is missing.
 // For a new disk, LostIn stays 0, because that disk itself has acknowledged nothing.
 
-// lostEntries reports whether the log has lost entries, judging by the hard state in the file "epoch". There are two signs.
-// The journal is missing, although that file is written only after the journal exists. Or the file says that this node led
-// its term (the parameter led), but the log has no entry of that term, although a leader syncs one before it records that.
+// lostEntries reports whether the log has lost entries. It compares the log with the hard state, which is stored
+// in the file "epoch". The parameter led is true if that file says that this node was the leader of its term.
+//
+// Either of two signs proves a loss:
+//   - The file "epoch" exists, but the journal was missing. A node always creates the journal first.
+//   - The node was the leader, but the log has no entry of its term. A leader always syncs such an entry
+//     before it records in "epoch" that it leads.
 func (r *Replica) lostEntries(led bool) bool {
 	journalGone := r.Disk != 0 && r.Log.Found.Created
 	termGone := led && r.Log.Last().Term < r.Term
 	return journalGone || termGone
 }
 
-// BeforeCut is called before the journal truncates an incomplete or corrupt last frame. A corrupt frame
-// looks like a write that was never completed, but it may have been acknowledged, and damaged later.
+// BeforeCut is called before the journal truncates an incomplete or corrupt last frame. It makes the node stop
+// leading, and persists that the log has lost its end.
 //
-// The parameter unfinished says that the write was never completed. Then no other node has heard of it, because a node
-// sends nothing until it has synced. The node stops leading all the same, in case somebody has shortened the file.
+// The parameter unfinished is true if the file ends in the middle of the frame. Such a frame was never synced. A node
+// sends nothing until it has synced, so no other node has heard of the frame. The node still stops leading, because
+// somebody may have shortened the file by hand.
+//
+// If unfinished is false, the frame may have been synced and acknowledged, and only damaged later.
 func (r *Replica) BeforeCut(unfinished bool) error {
 	r.Leads = false
 	if unfinished {
-		r.lostIn = r.LostIn() // an unfinished write was never acknowledged, so keep the term of any earlier loss, or else 0
+		r.lostIn = r.LostIn() // this frame was never acknowledged, so it doesn't count as a loss: keep the term of any earlier loss, or else 0
 		r.Torn = true
 	} else {
 		r.MarkTorn()

@@ -1,20 +1,21 @@
 package catchup
 
-// Heartbeats share a connection with snapshot chunks. On a link of 256 KiB/s, a full-size chunk delays
-// them for a second. If the quorum needs that follower, a leader of step 07 steps down. It may be elected
-// again, but a snapshot transfer ends with its term, so the next attempt would fail in the same way.
+// Heartbeats share a connection with snapshot chunks. On a link of 256 KiB/s, a full-size chunk delays a
+// follower's heartbeats for a second. In step 07, a leader that needs this follower for its quorum then steps down,
+// which cancels the transfer. The leader may be elected again, but its next transfer would fail in the same way.
 //
-// So the sender halves its chunks whenever it is asked for the same snapshot in a later term.
+// So the sender halves the chunk size whenever it is asked for the same snapshot in a later term.
 // Real systems give snapshots a connection of their own, and limit its bandwidth.
 
-// smallestChunk is the lower limit of the chunk size. Sending it takes an eighth of a second on the
-// slowest link that the transport supports.
+// smallestChunk is the lower limit of the chunk size, in bytes. Sending such a chunk takes an eighth of a second on
+// the slowest link that the transport supports.
 const smallestChunk = 16 << 10
 
-// attempt records the snapshot and the chunk size of this node's latest outgoing transfer. All followers share one such record.
+// attempt describes this node's latest attempt to send a snapshot: which snapshot it offered, and the chunk size
+// that it used. A node keeps only one attempt, not one for each follower.
 type attempt struct {
 	offer SnapshotOffer
-	chunk int64 // the size of its chunks, in bytes
+	chunk int64 // the chunk size used in this attempt, in bytes
 }
 
 // chunkSizeFor returns how many bytes of the snapshot o to send at a time.

@@ -27,7 +27,8 @@ const maxHold = 4 * activeWindow
 // The wait is limited because a follower may need a large snapshot, and writes must not be blocked for the whole transfer.
 const maxRestoreWait = 2 * activeWindow
 
-// bootstrap holds the writes that the leader of a new or restored cluster delays until the other members can vote.
+// bootstrap is a queue of delayed writes. The leader of a new or restored cluster keeps writes here until the other
+// members can vote.
 type bootstrap struct {
 	held  []heldWrite   // oldest first
 	since time.Duration // when the leader began to wait for members that have not replied; 0 until a write has been held
@@ -38,7 +39,8 @@ type heldWrite struct {
 	arrived time.Duration
 }
 
-// hold queues the write w until the new or restored cluster has its voters. The method release passes it on.
+// hold queues the write w while a new or restored cluster is still waiting for its voters. Members.release later
+// takes w from the queue.
 func (m *Members) hold(w replication.Write) {
 	if m.bootstrap.since == 0 {
 		m.bootstrap.since = m.Replica.Now
@@ -89,7 +91,7 @@ func (m *Members) awaited() []node.ID {
 func (m *Members) release(to node.Module) {
 	b := &m.bootstrap
 	if b.since != 0 && !m.inOwnTerm(m.Replica.CommitIndex) {
-		b.since = m.Replica.Now // this leader has committed nothing yet, so no write could succeed anyway: don't count this time as waiting
+		b.since = m.Replica.Now // restart the wait for silent members: this leader has committed nothing in its term, so no write could succeed yet anyway
 	}
 
 	for len(b.held) > 0 {
@@ -128,8 +130,8 @@ func (m *Members) Missing() []node.ID {
 	return missing
 }
 
-// QuorumWarning returns an alarm if this node leads, and the cluster tolerates fewer failures than it
-// should because an initial member is silent or has a full disk. Otherwise it returns "".
+// QuorumWarning returns a warning if an initial member is silent or has a full disk, and the cluster therefore
+// tolerates fewer failures than it should. It returns "" otherwise, and on every node but the leader.
 func (m *Members) QuorumWarning() string {
 	if !m.Replica.Leads {
 		return ""

@@ -5,8 +5,8 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Gate is the node.Module that filters clients' writes before replication sees them. It refuses them
-// while the leader is being removed, is handing over or may have been replaced. It holds them back
+// Gate is the node.Module that filters clients' writes before replication sees them. It refuses writes
+// while the leader is being removed, is handing over its leadership or may have been replaced. It delays writes
 // while a new cluster is still adding its initial voters.
 type Gate struct {
 	members *Members
@@ -14,8 +14,8 @@ type Gate struct {
 	next    node.Module
 }
 
-// NewGate returns a gate in front of the module next. The callback refusal returns the error with
-// which the leader must refuse writes for now, or nil.
+// NewGate returns a gate that passes accepted writes on to the given module. The gate calls the function refusal
+// for each write. If that function returns an error, the gate refuses the write with that error.
 func NewGate(m *Members, refusal func() error, next node.Module) *Gate {
 	return &Gate{members: m, refusal: refusal, next: next}
 }
@@ -31,7 +31,7 @@ func (g *Gate) Handle(input any) {
 		m.refuse(w, errLeaving)
 	case m.isBootstrapping():
 		m.hold(w)
-	case g.refusal() != nil: // takes priority over replication's "overloaded" error: the client should try another node, not retry here
+	case g.refusal() != nil: // checked before replication can answer "overloaded", because the client should try another node rather than retry here
 		m.refuse(w, g.refusal())
 	default:
 		g.next.Handle(input)

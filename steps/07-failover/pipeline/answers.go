@@ -50,9 +50,9 @@ func serveBatch(w io.Writer, pool workerPool, inner http.Handler, requests []*ht
 // workerPool is a pool of goroutines. The idle ones wait on the channel for a function to run.
 type workerPool chan func()
 
-// start runs f on an idle goroutine of the pool, or on a new one if none is idle. Goroutines are reused
-// for about ten seconds, because a new one must grow its stack several times to serve a request, which
-// costs up to a tenth of a read.
+// start runs f on an idle goroutine of the pool, or on a new one if none is idle. Each goroutine is reused
+// for about ten seconds. Reuse saves time: a new goroutine must grow its stack several times to serve a request,
+// and that takes up to a tenth of the time of a read.
 func (pool workerPool) start(f func()) {
 	select {
 	case pool <- f:
@@ -70,20 +70,20 @@ func (pool workerPool) start(f func()) {
 	}
 }
 
-// responseBudget limits the memory that the responses of one batch hold. Each value may be small, but
-// if the client doesn't read, the server holds all of them at once. So when they add up to more than
-// maxBody, the batch must take one of the server's slots for large responses.
+// responseBudget limits the memory used by the responses of one batch. Each value may be small, but if the client
+// doesn't read the responses, the server holds all the values at once. The server allows only a few large responses
+// at a time, and each takes a slot. A batch must take such a slot once its values add up to more than maxBody.
 type responseBudget struct {
 	mu          sync.Mutex
 	size        int    // the total size of the batch's values so far, in bytes
-	releaseSlot func() // releases the server's slot; nil while the batch holds none
+	releaseSlot func() // gives back the batch's slot for a large response; nil while the batch holds no slot
 }
 
 // reserve adds a value of size bytes to the budget. It returns an error response if the batch now needs
 // one of the server's slots for large responses, and none is free.
 func (m *responseBudget) reserve(ctx context.Context, size int) (refusal *server.Problem) {
 	if size > maxBody {
-		return nil // the server takes a separate slot for a value this large, so the batch need not count it
+		return nil // a value this large already takes one of the server's large-response slots by itself, so don't count it twice
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -105,20 +105,20 @@ func (m *responseBudget) release() {
 	}
 }
 
-// orderedWriter is the http.ResponseWriter for one request of a batch. It blocks until the responses to
-// all earlier requests have been written, which the closing of previousDone signals.
+// orderedWriter is the http.ResponseWriter for one request of a batch. It keeps the responses in order: its writes
+// block until the channel previousDone is closed, which happens when all earlier responses have been written.
 type orderedWriter struct {
 	request      *http.Request
 	out          *bufio.Writer
 	budget       *responseBudget
 	header       http.Header
 	previousDone <-chan struct{}
-	refusal      *server.Problem // if not nil, the budget refused the value, and this error is sent instead
+	refusal      *server.Problem // the error to send in place of the response, if the value did not fit in the memory budget; otherwise nil
 }
 
 // serve passes the request to the wrapped handler. If the response's value exceeds the batch's memory budget,
-// serve sends an error instead, but only after the handler has returned. The value can then be freed while
-// the error waits for the earlier responses.
+// serve sends an error instead. Sending blocks until the earlier responses have been written. So serve lets the
+// handler return first, and the value's memory can be freed during that wait.
 func (a *orderedWriter) serve(inner http.Handler) {
 	inner.ServeHTTP(a, a.request)
 

@@ -37,8 +37,8 @@ func forceNew(n *Node, c Config, env node.Env, d disk.Disk) (*Node, error) {
 	return n, nil
 }
 
-// breakAway replaces n's log with a snapshot that belongs to a new cluster. Publishing the snapshot
-// is the last step, so if the power fails before that, the next start repeats the whole operation.
+// breakAway replaces n's log with a snapshot that belongs to a new cluster. The snapshot is published last.
+// If the power fails before then, the next start repeats the whole operation.
 func (n *Node) breakAway(d disk.Disk) error {
 	n.Disk = n.Env.Rand() | 1
 	if err := n.applyWholeLog(); err != nil {

@@ -25,9 +25,9 @@ import (
 // wrapNodes adds the flag -group, and wraps each node's key-value map in the layers for two-phase commit
 // and sharding.
 //
-// The layers are added even without -group, because the log decides whether a node belongs to a group: the node may
-// have joined one in an earlier run, or its leader may join one at any time. Until then the layers pass every
-// request through.
+// The layers are added even without -group, because group membership is recorded in the log, not in the flags. The
+// node may have joined a group in an earlier run, or its leader may log a Join entry at any time. Until the node
+// belongs to a group, the layers pass every request through.
 func wrapNodes(options *host07.Options, step *host05.Step, cluster *lab.Step) *groupFlags {
 	g := new(groupFlags)
 	options.OpenStore = g.open

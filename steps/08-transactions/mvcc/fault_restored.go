@@ -2,6 +2,6 @@ package mvcc
 
 import "zeyrho/steps/01-map/kv"
 
-// Reached reports whether the map has applied all entries up to a read timestamp. After a restore from
-// a backup it may not have: a client can still hold a timestamp from before the restore.
+// Reached reports whether the map has applied all entries up to a read timestamp. It can be false after a restore
+// from a backup: the map has gone back to an older version, but a client may still hold a newer timestamp.
 func (m *Map) Reached(timestamp kv.Version) bool { return timestamp <= m.Timestamp() }

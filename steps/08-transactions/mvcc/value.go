@@ -77,7 +77,7 @@ func (v *Value) unmarshalString(b []byte) error {
 
 // unmarshalObject reads {"base64": "..."}, with any spacing or escapes.
 func (v *Value) unmarshalObject(b []byte) error {
-	var members map[string][]byte // a map, because a struct field would also match the name "Base64"
+	var members map[string][]byte // decode into a map, because json matches struct fields case-insensitively and would also accept "Base64"
 	err := json.Unmarshal(b, &members)
 	value, found := members["base64"]
 	if err != nil || !found || len(members) != 1 {

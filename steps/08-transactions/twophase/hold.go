@@ -9,8 +9,8 @@ import "zeyrho/steps/01-map/kv"
 // locks the keys. But a hold has no writes and no primary, so the group is never in doubt, and may abort the
 // hold without asking anybody. The reader finds out when its release is refused.
 
-// hold takes a read lock on the keys of req. Unlike prepare, it checks no conditions, because the reader does
-// its reading only after it has the lock.
+// hold takes a read lock on the keys of req. Unlike prepare, it has no versions to check, because the client
+// reads the keys only after they are locked.
 func (m *Map) hold(v kv.Version, req Request, rec txnRecord) kv.Result {
 	if rec.state != unknown {
 		return m.repeat(v, req, rec)
@@ -22,8 +22,8 @@ func (m *Map) hold(v kv.Version, req Request, rec txnRecord) kv.Result {
 	return m.save(v, recordPrepared(req))
 }
 
-// release ends a hold (a read lock), and so unlocks its keys. It succeeds only if the hold was not aborted, which tells the
-// reader that the keys stayed locked the whole time.
+// release ends a hold (a read lock), and so unlocks its keys. It fails if the hold was aborted. So a successful
+// release tells the client that the keys stayed locked the whole time.
 func (m *Map) release(v kv.Version, rec txnRecord) kv.Result {
 	isStillHeld := rec.state == prepared && rec.request.Do == Hold
 	wasReleased := rec.state == committed

@@ -13,8 +13,8 @@ var Most = 1000
 // Prepared lists transactions that a group has prepared and not yet ended.
 type Prepared []Request
 
-// PreparedIn returns the transactions that are prepared in the tree t. A *Map has that list ready; in any other
-// tree, PreparedIn has to scan all transaction records.
+// PreparedIn returns the transactions that are prepared in the tree t. If t is a *Map, it already keeps a list of
+// them. For any other tree, PreparedIn has to scan all transaction records.
 func PreparedIn(t Tree) Prepared {
 	if m := MapOf(t); m != nil {
 		return m.Open
@@ -35,7 +35,7 @@ func (all Prepared) Has(id string) bool {
 }
 
 // InTheWay returns the prepared transactions whose locks conflict with t, or nil. It is slow, because it looks
-// at every key of every transaction, so a node uses Locks.Holders instead.
+// at every key of every transaction. A running node uses the faster Locks.Holders instead.
 func (all Prepared) InTheWay(t mvcc.Txn) Prepared {
 	var blocking Prepared
 	for _, req := range all {
@@ -50,8 +50,10 @@ func (all Prepared) InTheWay(t mvcc.Txn) Prepared {
 // blocked by a lock, or lies in a key range. It must not be applied.
 func Write(key string) mvcc.Txn { return mvcc.Txn{Delete: []string{key}} }
 
-// Covered returns a dummy read-only transaction that reads the same key range as the given page, a result of scanning r. Use
-// it to ask whether those keys are locked, or belong to a group. If more pages follow, the range ends at the page's last key.
+// Covered returns a dummy read-only transaction that reads the key range of the given page. The page must come from
+// a scan of r. If more pages follow, the key range ends at the page's last key.
+//
+// Use the result to ask whether those keys are locked, or whether they belong to a group.
 func Covered(r kv.Range, page kv.Page) mvcc.Txn {
 	covered := mvcc.Range{Prefix: r.Prefix, After: r.After}
 	if page.More && len(page.Items) > 0 {

@@ -28,7 +28,7 @@ func Parse(b []byte) (Request, error) {
 
 	share := req.Share()
 	if req.Do == Hold {
-		share.At = 1 // a dummy read timestamp to satisfy Check: a read lock's ranges are never checked for changes
+		share.At = 1 // Check requires a read timestamp if there are ranges. A hold (a read lock) only locks its ranges and needs none, so supply a dummy
 	}
 	return req, share.Check()
 }

@@ -8,9 +8,9 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// explainConflict adds an explanation to a conflict that may surprise the user: the level is Snapshot, and none of
-// the keys that the transaction writes has changed, so textbook snapshot isolation would have committed. Any other
-// error is returned unchanged.
+// explainConflict adds an explanation to a conflict that may surprise the user. A conflict is surprising if the
+// isolation level is Snapshot and no key that the transaction writes has changed: textbook snapshot isolation would
+// have committed. Any other error is returned unchanged.
 func (tx *Tx) explainConflict(err error) error {
 	conflict, ok := errors.AsType[*mvcc.Conflict](err)
 	if !ok || tx.level != Snapshot || tx.writesKeyOf(conflict) {

@@ -46,19 +46,21 @@ type Program struct {
 	Flags func(*flag.FlagSet)
 	// Open opens the store. It is called after the flags have been parsed and the listener is open.
 	Open func(log *slog.Logger) (Opened, error)
-	// Client returns the client that the shell uses, and the step's own shell commands (verbs). The address is this
-	// program's own, or the value of -connect. If Client is nil, the shell uses client.New and has no extra commands.
+	// Client returns the client that the shell uses, and the step's own shell commands (verbs). The parameter address is
+	// the value of -connect, or else the address of the server that this program has started. If Client is nil, the shell
+	// uses client.New and has no extra commands.
 	Client func(address string, c client.Config) (*client.Client, []shell.Verb, error)
 	// Shell returns the store that the shell's commands use, as a wrapper around the given client. If Shell is nil,
 	// the commands use the client directly.
 	Shell func(*client.Client) kv.Store
 	// Reword, if not nil, rewrites the text of each error that the shell prints.
 	Reword func(string) string
-	// Beside lists those of the step's own flags that may be combined with -connect. The others are refused with it.
+	// Beside names the step's own flags that are allowed together with -connect. Combining -connect with any of the
+	// step's other flags is an error.
 	Beside []string
-	// Alone, if not nil, starts a local cluster of separate server processes for the shell to talk to. It
-	// is called instead of serving when neither -serve nor -connect is given. A signal cancels ctx, which
-	// limits only the servers' start-up, not their lifetime.
+	// Alone, if not nil, starts a local cluster of separate server processes for the shell to talk to. It is called
+	// when neither -serve nor -connect is given, and this process then runs no server itself. A signal cancels ctx.
+	// That aborts the servers' start-up, but doesn't stop servers after Alone has returned.
 	Alone func(ctx context.Context, log *slog.Logger) (Started, error)
 	// ForOne names the step's own flags that apply to a single server. They are refused when the program
 	// starts a local cluster (see Alone).
@@ -267,8 +269,8 @@ func serve(s *server.Server, l net.Listener, store Opened) error {
 	return s.Run(untilEnd(ctx, store), l)
 }
 
-// untilEnd returns a context that ends when ctx has ended and store.Leave has returned,
-// or when the store fails.
+// untilEnd returns a context that is cancelled when the server should stop. If the store fails, that is at once.
+// If ctx is cancelled, untilEnd first calls store.Leave, and waits for it to return.
 func untilEnd(ctx context.Context, store Opened) context.Context {
 	end, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	go func() {

@@ -33,10 +33,10 @@ type Lease struct {
 	replication *replication.Replication
 	length      time.Duration // the duration of the read lease that this node grants or uses; 0 means no lease
 
-	bound      time.Duration // length plus an allowance for clock drift; persisted, because after a restart the node must stay out of elections for this long
+	bound      time.Duration // the lease's length plus an allowance for clock drift. It is persisted: after a restart, the node must stay out of elections for this long
 	boundUntil time.Duration // when every lease that this node granted before its restart will have expired
 
-	granted map[members.Voter]time.Duration // at the leader: when the lease that each follower has granted in this term expires
+	granted map[members.Voter]time.Duration // used by the leader: for each follower, the expiry time of the lease that it has granted in this term
 }
 
 // New returns a Lease. The parameter length is the lease's duration: 0 for no lease, and otherwise less than the election timeout.
@@ -59,18 +59,22 @@ func New(m *members.Members, length, timeout time.Duration) *Lease {
 // then the node must take no part in choosing a leader, even if its election timeout is shorter now.
 func (l *Lease) BoundUntil() time.Duration { return l.boundUntil }
 
-// allowedDrift returns by how much two clocks may drift apart during one lease: the election timeout
-// minus the lease, but at most the lease itself, which already allows for one clock running at half the
-// other's speed. Without that cap, a mistyped, huge timeout would be persisted, and would keep the node
-// out of elections long after it was corrected.
+// allowedDrift returns how far two clocks may drift apart during one lease. That is the election timeout
+// minus the lease's length, capped at the lease's length. The cap is generous: it covers one clock running at
+// half the speed of the other.
+//
+// The cap matters because the result is persisted. Without it, a huge timeout that was typed by mistake would keep
+// the node out of elections long after the operator had corrected the mistake.
 func allowedDrift(length, timeout time.Duration) time.Duration {
 	return min(timeout-length, length)
 }
 
-// Handle implements node.Module. At the leader it records the lease that a follower's reply grants. The
-// lease counts from when the leader sent the AppendEntries. That is safe, because the follower starts
-// counting later, when it receives the message. A reply without Success grants nothing, because it may
-// answer a request from before the leader restarted, when its clock may have shown a different time.
+// Handle implements node.Module. At the leader, it records the lease that a follower's reply grants. The
+// lease starts at the time when the leader sent the AppendEntries. That is safe, because the follower starts
+// counting later, when it receives the message.
+//
+// Handle ignores a reply without Success. Such a reply may answer a request that the leader sent before a restart,
+// and the leader's clock may have changed since, so the send time in the reply cannot be trusted.
 func (l *Lease) Handle(input any) {
 	m, _ := input.(node.Message)
 	reply, _ := m.Body.(replication.AppendEntriesReply)

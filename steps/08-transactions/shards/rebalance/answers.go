@@ -26,9 +26,9 @@ func (m *Map) writeState(v kv.Version, next State, commands ...kv.Command) kv.Re
 	return kv.Result{Status: kv.Done, Version: v}
 }
 
-// repeat returns success for an entry that has been applied before, and changes nothing. It must not return an
-// error: the function Finish resends every phase from the freeze on, however far the move has got, and would stop
-// at the first refusal.
+// repeat returns success for an entry that has been applied before, and changes nothing. Duplicates are normal:
+// to resume a move, the function Finish resends every phase, starting with the freeze. Finish stops at the first
+// refusal, so a duplicate must not be refused.
 func (m *Map) repeat(v kv.Version) kv.Result { return m.ApplyTxn(v, mvcc.Txn{}) }
 
 // refuse returns a conflict for an entry that must not be applied.

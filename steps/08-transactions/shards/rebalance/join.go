@@ -8,8 +8,9 @@ type Join struct {
 	ShardMap ShardMap `json:"layout"`
 }
 
-// applyJoin gives the group its name and first shard map. It ignores any later Join. It refuses if the group
-// has a key that j assigns to another group, because no client could reach that key afterwards.
+// applyJoin gives the group its name and first shard map. If the group has already joined, nothing changes.
+// applyJoin refuses j if this group has a key that j's shard map assigns to another group. Clients would look for
+// that key in the other group, and never find it.
 func (m *Map) applyJoin(v kv.Version, j Join) kv.Result {
 	if m.State.Joined() {
 		return m.repeat(v)
@@ -20,8 +21,8 @@ func (m *Map) applyJoin(v kv.Version, j Join) kv.Result {
 	return m.save(v, State{Group: j.Group, ShardMap: j.ShardMap})
 }
 
-// Stray looks for a key that m stores, or has locked for a prepared transaction, but that j assigns to another
-// group. It reports whether it found one.
+// Stray looks for a key that is in this group although j's shard map assigns it to another group. It checks both
+// the stored keys and the keys that prepared transactions have locked. It returns such a key and true, if there is one.
 func (m *Map) Stray(j Join) (string, bool) {
 	share := j.ShardMap.Share(j.Group)
 	for _, key := range []string{m.firstFrom(""), m.firstFrom(share.End())} {

@@ -9,8 +9,8 @@ import (
 
 // Map wraps a twophase.Map, so that it serves only its group's key range.
 //
-// Map applies the entries that change the key range. It passes every other entry to the twophase.Map, unless it needs
-// keys that are not served here. Until the group has joined a sharded store, it serves every key.
+// Map itself applies the entries that change the key range. It passes any other entry on to the twophase.Map, provided that
+// this group serves all the entry's keys. Until the group has joined a sharded store, it serves every key.
 //
 // Invariants:
 //   - The field State equals the JSON that is stored in the tree under stateKey.
@@ -82,8 +82,8 @@ func (m *Map) passOn(v kv.Version, what []byte) (kv.Result, error) {
 	return m.ApplyEntry(v, entry), nil
 }
 
-// versionAt returns the version of the entry at an index of the log. Version and index differ once the group
-// has received keys with higher versions than its own: see applyTake.
+// versionAt returns the version of the entry at an index of the log. The two numbers are equal at first. But when a move brings
+// in keys with higher versions, the group's versions jump ahead of its indexes: see applyTake.
 func (m *Map) versionAt(index kv.Version) kv.Version { return index + m.State.Ahead }
 
 // veto reports whether this group must reject an entry, given the keys that the entry uses (the parameter need). If so,
@@ -92,7 +92,7 @@ func (m *Map) versionAt(index kv.Version) kv.Version { return index + m.State.Ah
 func (m *Map) veto(need mvcc.Txn) (r kv.Result, vetoed bool) {
 	switch {
 	case !m.State.Serves(need):
-		return kv.Result{}, true // deferred: the server waits for the move, or redirects the client
+		return kv.Result{}, true // an empty result marks the entry as deferred: the server then waits for the move to end, or redirects the client
 	case m.splitPointsMovedSince(need):
 		return kv.Result{Status: kv.Conflict}, true
 	default:

@@ -106,7 +106,7 @@ func (s Span) without(other Span) []Span {
 	return rest
 }
 
-// overlaps reports whether the scanned range r starts in s or reaches into it.
+// overlaps reports whether the scanned range r overlaps s: r either starts inside s, or starts before s and extends into s.
 func (s Span) overlaps(r mvcc.Range) bool {
 	start := max(r.Prefix, r.After)
 	reachesIn := start < s.From && s.From < s.End() && strings.HasPrefix(s.From, r.Prefix) && (r.To == "" || s.From <= r.To)

@@ -11,9 +11,9 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// ServeBook attaches the address book to node n, which belongs to the named group; o must come from Serve. From
-// then on, the node checks in the background whether its group has missed a move of keys, and passes each new warning
-// to the function warn.
+// ServeBook attaches the address book to node n, which belongs to the named group. The parameter o must be a result of
+// Serve. From then on, the node checks in the background whether its group has missed a move of keys between groups.
+// It calls the function warn once for each new warning.
 func ServeBook(o program.Opened, book *addressbook.Book, n *store.Node, group string, warn func(string)) program.Opened {
 	s := o.Store.(*Store)
 	s.book = book

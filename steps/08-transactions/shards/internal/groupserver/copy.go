@@ -32,8 +32,8 @@ type runningCopy struct {
 	err     error
 }
 
-// await waits for the copy phase of a move, and returns its result. If that copy is not in progress, await starts
-// it by calling the function run, once any other move's copy has ended.
+// await waits for the copy phase of a move, and returns its result. If the copy is not yet in progress, await starts
+// it by calling the function run. Only one copy runs at a time, so await may first have to wait for another move's copy.
 func (c *copier) await(ctx context.Context, move int, run func(context.Context) (kv.Version, error)) (kv.Version, error) {
 	for {
 		running := c.begin(move, run)
@@ -48,8 +48,8 @@ func (c *copier) await(ctx context.Context, move int, run func(context.Context) 
 	}
 }
 
-// begin returns the copy that is in progress, which may belong to another move. If there is none, it starts one,
-// which calls the function run in a goroutine.
+// begin returns the copy that is in progress, even if that copy belongs to another move. If no copy is in progress,
+// begin starts one by calling the function run in a new goroutine.
 func (c *copier) begin(move int, run func(context.Context) (kv.Version, error)) *runningCopy {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -13,18 +13,19 @@ import (
 	"zeyrho/steps/08-transactions/twophase/coordinator"
 )
 
-// endsManually reports whether p is a commit, abort or forget that would end a prepared transaction, and has
-// no Idempotency-Key, as when a person sends it with curl.
+// endsManually reports whether p is a manual attempt to end a prepared transaction, for example with curl. Such a
+// request is a commit, abort or forget that has no Idempotency-Key and contains no transaction of its own.
 func endsManually(p twophase.Request) bool {
 	return !p.Numbered && p.Txn == nil && p.Do != twophase.Release
 }
 
-// endManually logs p, a commit, abort or forget that was sent by hand; q is p, encoded for the state machine. If p's
-// transaction is prepared here, endManually first asks the primary, and refuses p if p contradicts the primary's outcome.
+// endManually writes a commit, abort or forget that a person sent by hand to the log. The parameter p is the request,
+// and q is the same request encoded for the state machine. If the transaction is prepared in this group, endManually
+// first asks the primary group for the outcome, and refuses a request that contradicts it.
 //
-// A participant trusts a coordinator whose requests have an Idempotency-Key, as in textbook two-phase commit,
-// because asking the primary would cost another log entry. But a person who pastes requests may not have read
-// the primary's answer.
+// A real coordinator's requests have an Idempotency-Key, and skip this check. They are trusted, as in textbook
+// two-phase commit, because asking the primary would cost another log entry. But a person who pastes requests might
+// have overlooked the primary's answer.
 func (s *Store) endManually(ctx context.Context, q machine.Request, p twophase.Request) (kv.Result, error) {
 	if err := s.admit(ctx); err != nil {
 		return kv.Result{}, err
@@ -44,8 +45,9 @@ func (s *Store) endManually(ctx context.Context, q machine.Request, p twophase.R
 			return answer.Result, err
 		}
 
-		// The transaction is not prepared here, so there is no primary to ask. Mark the entry as unasked: if a prepare
-		// gets into the log first, the state machine defers the marked entry, and this loop checks again.
+		// The transaction is not prepared here, so there is no primary to ask. But a prepare could still reach the log
+		// before this entry does. So mark the entry as "unasked" (not checked with the primary). If the transaction is
+		// prepared by then, the state machine skips the marked entry, and this loop starts again.
 		answer, err := s.Write(ctx, machine.Request{Change: twophase.MarkUnasked(q.Change)})
 		if err != nil || !twophase.WasDeferred(answer.Result) {
 			return answer.Result, err
@@ -53,8 +55,8 @@ func (s *Store) endManually(ctx context.Context, q machine.Request, p twophase.R
 	}
 }
 
-// checkOutcome returns an error if the request p contradicts the outcome of the prepared transaction at its
-// primary group. Asking for the outcome aborts the transaction there, unless it has already committed.
+// checkOutcome asks the primary group for the outcome of a prepared transaction, and returns an error if the request p
+// contradicts that outcome. Asking has a side effect: the primary aborts the transaction unless it has already committed.
 func (s *Store) checkOutcome(ctx context.Context, p, prepared twophase.Request) error {
 	primary, err := s.posterOf(ctx, prepared.Primary)
 	var told outcome
@@ -84,8 +86,9 @@ func (o *outcome) Post(_ context.Context, _ string, what any) (kv.Version, error
 	return 0, nil
 }
 
-// explainRefusal returns the error for the two-phase commit request p, refused because of an earlier request with
-// the same transaction ID. It reads the local state only to choose the message, so it ignores errors from that read.
+// explainRefusal returns the error message for the two-phase commit request p, which the state machine has refused.
+// The cause is an earlier request with the same transaction ID. explainRefusal reads the local state only to choose
+// the wording, so it ignores errors from that read.
 func (s *Store) explainRefusal(ctx context.Context, p twophase.Request) error {
 	switch {
 	case p.Do == twophase.Release:

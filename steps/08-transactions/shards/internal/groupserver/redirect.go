@@ -21,9 +21,9 @@ const CodeOther server.Code = "other-group"
 
 // refuse returns the redirect or error for a request that needs keys of another group.
 //
-// Only a plain request for one key is redirected. A transaction or a snapshot read is not, because its read
-// timestamp would mean something else in another group. A request that names its group is not redirected
-// either. Its client has a shard map, and must learn that this map is out of date.
+// Only a plain request for one key is redirected. Transactions and snapshot reads get an error, because their read
+// timestamps are valid only in this group. A request that names a group also gets an error. Its client has chosen
+// the group from a shard map, and needs to learn that the map is out of date.
 func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn) error {
 	x := requestInfoOf(ctx)
 	x.replyHeader.Del("Position") // remove this group's log position from the response, because it would mean nothing to the other group
@@ -65,10 +65,13 @@ func (s *Store) redirect(ctx context.Context, g rebalance.Group) error {
 	return p
 }
 
-// checkUnverifiedAddress returns an error if it is unsafe to redirect a client to the given address, a node of g
-// that has not answered our polls. A redirected client sends no cluster name, so a node of the wrong store would
-// serve it. The address is unsafe if it is known to belong to another user or cluster, or if it comes only from the
-// log: after a restore from a backup, such an address may belong to the original store.
+// checkUnverifiedAddress returns an error if it is unsafe to redirect a client to the given address. The address is
+// listed for group g, but no node there has answered our polls.
+//
+// The danger is that the address belongs to a different store. A redirected client sends no cluster name, so that
+// store would not notice the mistake, and would serve the request. The address is unsafe in two cases:
+//   - It is known to belong to another user or cluster.
+//   - It is known only from the log. After a restore from a backup, the log still has the original store's addresses.
 func (s *Store) checkUnverifiedAddress(g rebalance.Group, at string) error {
 	if err := s.book.CheckUser(g.Name); err != nil {
 		return misconfigured("this request is for group %q, but %v", g.Name, err)
