@@ -24,8 +24,8 @@ type request struct {
 	query        string
 	header       http.Header
 	body         []byte
-	limit        int64 // the size limit for the response's body, in bytes; at least 64 KiB is always allowed
-	sent         *bool // set to true once the request has left this process; it may be nil
+	limit        int64 // the most bytes to accept in the response's body; a value below 64 KiB counts as 64 KiB
+	sent         *bool // if not nil, Client.try sets *sent to true once the request has left this process
 }
 
 // answer is an HTTP response, with its whole body.
@@ -34,7 +34,7 @@ type answer struct {
 	header  http.Header
 	body    []byte
 	problem server.Problem // the body decoded as an error; set only if the status is 300 or higher
-	sends   int            // how many times the transport began to send the request; it may resend on its own
+	sends   int            // how many times the HTTP transport began to send the request, including its automatic resends
 }
 
 // keyPath returns the escaped path of a key. The keys . and .. get their dots escaped, because a proxy
@@ -117,8 +117,8 @@ func (a answer) version() (kv.Version, error) {
 	return v, nil
 }
 
-// refusal turns an unsuccessful answer into an error. If a retry may succeed, the error is marked as
-// retryable: its type is "again".
+// refusal turns an unsuccessful answer into an error. If a retry may succeed, the error has the Go type
+// "again", which tells Client.retry to repeat the request.
 func (a answer) refusal() error {
 	if a.problem.Code == "" {
 		a.problem.Detail = fmt.Sprintf("unexpected response %.200q; is this a Zeyrho server?", a.body)

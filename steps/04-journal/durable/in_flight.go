@@ -12,8 +12,9 @@ import (
 )
 
 // A request is in flight from when it enters the queue until it is withdrawn, refused or applied.
-// The functions here count each request's tries that are in flight, so that DoOnce never says "it did not
-// happen" about a retry whose original may still be applied.
+// A client may retry a request while its first try is still in flight. If the retry is refused, DoOnce must
+// not answer "it did not happen", because the first try may still be applied. So the functions in this file
+// count how many tries of each request are in flight.
 
 // enqueue adds j to the queue, unless the queue is full.
 func (s *Store) enqueue(j *job) (*queue.Place[*job], error) {
@@ -35,8 +36,8 @@ func (s *Store) withdraw(j *job, place *queue.Place[*job]) bool {
 	return true
 }
 
-// markDecided stops counting jobs as in flight once their commit has returned. err is the commit's error;
-// if it wraps kv.ErrUnknown, the jobs may be in the journal, so they stay counted.
+// markDecided stops counting the given jobs as in flight. It is called once their commit has returned, with
+// the commit's error. If that error wraps kv.ErrUnknown, the jobs may be in the journal, so they stay counted.
 func (s *Store) markDecided(jobs []*job, err error) {
 	if errors.Is(err, kv.ErrUnknown) {
 		return
@@ -69,8 +70,8 @@ func (s *Store) refuse(late []*job) {
 	}
 }
 
-// countInFlight adjusts, by 1 or -1, the number of tries of j's request that are in flight. A request without a session
-// and sequence number is not counted.
+// countInFlight updates the count of in-flight tries of j's request. The parameter by is the amount to add: 1 or -1.
+// A request without a session and sequence number is not counted.
 func (s *Store) countInFlight(j *job, by int) {
 	id := j.request.Identity
 	if id == (session.Identity{}) {

@@ -39,9 +39,11 @@ type Config struct {
 	SegmentSize int64  // bytes per file; default 64 MiB
 	ID          uint64 // the ID to write into each file's header, if Open creates the journal; random by default
 
-	// BeforeCut, if not nil, is called before Open truncates a bad last frame as a torn (partial) write. It
-	// can prevent the truncation by returning an error. Its argument is true if the file ends in the middle
-	// of that frame. Bit rot changes bytes but does not shorten a file, so such a frame was never synced.
+	// BeforeCut is an optional callback. When Open finds a bad last frame that looks like a torn (partial) write, it
+	// calls BeforeCut and then truncates the frame. BeforeCut can prevent the truncation by returning an error.
+	//
+	// The argument is true if the file ends in the middle of the frame. Such a frame was never synced: the other
+	// possible cause of a bad frame, bit rot, changes bytes but does not shorten a file.
 	BeforeCut func(unfinished bool) error
 }
 

@@ -10,24 +10,27 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// A frame is the unit that one Append writes: a header and all the entries of a commit. Numbers are
-// little-endian.
+// A frame is the unit that one Append writes to a segment (one of the journal's files). It consists of a
+// 32-byte header and a payload, which holds the appended entries. Numbers are little-endian.
 //
 //	offset  bytes  what
 //	0       4      "FRAM"
 //	4       4      length of the payload, N
-//	8       8      index of its first entry
-//	16      8      last entry known to be synced when this frame was written
+//	8       8      index of the frame's first entry
+//	16      8      index of the last entry known to be synced when this frame was written
 //	24      4      checksum of the payload
 //	28      4      checksum of the preceding 28 bytes
-//	32      N      the entries, each as its length (a uvarint) and its bytes; none in the frame that Close may add
+//	32      N      the payload: for each entry, its length (a uvarint) and then its bytes
 //
-// The checksums are CRC-32C, seeded with the journal's ID and the segment's first index (see seed). So
-// stale bytes from another file fail the check, and so does a client's value that was made to look like
-// a frame.
+// Close may append a frame with no entries, only to record that all earlier frames were synced.
 //
-// Why two checksums? If only the payload is bad, the header can still be trusted. It says how far
-// the journal was synced at the time, which lets Open tell an interrupted write from corruption.
+// The checksums are CRC-32C, seeded with the journal's ID and the segment's first index (see seed). Because
+// of the seed, leftover bytes from another file cannot pass as a frame. Nor can a value that a client has
+// crafted to look like a frame.
+//
+// Why two checksums? If only the payload is bad, the header can still be trusted. The header says which
+// entries were already synced when the frame was written. A bad entry that was synced must be corruption,
+// so Open can tell it from a write that a power failure interrupted.
 const (
 	frameMagic  = "FRAM"
 	frameHeader = 32
@@ -54,8 +57,8 @@ type header struct {
 	sum    uint32 // checksum of the payload
 }
 
-// appendFrame encodes entries as one frame, and appends it to b. The parameters first and synced are
-// indexes: of the frame's first entry, and of the last entry known to be on the disk.
+// appendFrame encodes entries as one frame, and appends the frame to b. The parameter first is the index of
+// the frame's first entry. The parameter synced is the index of the last entry known to be on the disk.
 func appendFrame(b []byte, s seed, first, synced uint64, entries [][]byte) []byte {
 	start := len(b)
 	b = append(b, make([]byte, frameHeader)...) // the header is filled in below
@@ -95,7 +98,8 @@ func readHeader(b []byte, s seed) (header, error) {
 	return h, nil
 }
 
-// entries passes every entry in payload to the callback, and returns the index after the last. Verify the payload's checksum first.
+// entries passes every entry in payload to the callback. It returns the index that follows the last entry's.
+// The caller must have verified the payload's checksum.
 func (h header) entries(payload []byte, each func(Entry) error) (next uint64, err error) {
 	next = h.first
 	for len(payload) > 0 {
@@ -171,8 +175,8 @@ func (s *scanner) frame(each func(Entry) error) error {
 	return nil
 }
 
-// callbackError wraps an error from the callback that was given an entry. That may be any error, even
-// io.EOF, so the wrapper keeps it from being mistaken for one of the scanner's own errors.
+// callbackError wraps an error that the caller's per-entry callback returned. A callback can return any error,
+// even io.EOF. Without the wrapper, that error could be mistaken for one of the scanner's own.
 type callbackError struct{ error }
 
 func (s *callbackError) Unwrap() error { return s.error }

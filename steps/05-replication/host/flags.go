@@ -38,7 +38,8 @@ type Flags struct {
 	WithParent bool
 }
 
-// register adds the flags to fs. The parameters step and segment are the defaults of -cluster and -segment.
+// register adds the flags to fs. The parameter step is the default of -cluster. The parameter segment is the
+// default of -segment.
 func (f *Flags) register(fs *flag.FlagSet, step string, segment int64) {
 	f.ID = 1
 	fs.Var(IDFlag(&f.ID), "id", "run as node `N`")
@@ -119,7 +120,7 @@ func (f *Flags) completeAdvertise(listen string) error {
 		return fmt.Errorf("-advertise: %w", err)
 	}
 
-	u, _ := url.Parse(f.Advertise) // client.New has checked it
+	u, _ := url.Parse(f.Advertise) // cannot fail: client.New has already parsed this URL
 	address := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "80"))
 	if hasPeers && !IsDialable(address) {
 		return fmt.Errorf("-advertise %s: clients cannot connect to that; it must be the address at which clients reach this node", f.Advertise)

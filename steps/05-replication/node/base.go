@@ -9,7 +9,8 @@ import (
 // From step 06 on, a snapshot takes the place of a log's first entries. In step 05 every log is
 // complete, and its Base is the zero Base.
 
-// Base describes the entries that a snapshot has replaced at the front of a log. Its Position is that of the last such entry.
+// Base describes the entries at the front of a log that a snapshot has replaced. The embedded Position is the
+// index and term of the last replaced entry.
 type Base struct {
 	Position
 	Terms     []Position // the position of each term's first entry, for all terms that the snapshot covers
@@ -55,11 +56,11 @@ func (b Base) contradicts(p Position) bool {
 	if p.Index == b.Index {
 		return p.Term != b.Term
 	}
-	return p.Index > b.Index && p.Term < b.Term // within one log terms never decrease, so a later entry of an earlier term conflicts
+	return p.Index > b.Index && p.Term < b.Term // terms never decrease along a log, so an entry after b cannot have a lower term than b
 }
 
-// Install replaces this node's log and state machine with a snapshot: b describes the entries that it covers, and m is
-// its state. From now on, Config.Snapshot must load this same snapshot.
+// Install replaces this node's log and state machine with a snapshot. b describes the entries that the snapshot
+// covers, and m is the snapshot's state machine. From now on, Config.Snapshot must load this same snapshot.
 func (r *Replica) Install(b Base, m *machine.Machine) {
 	r.Log.restartAt(b)
 	r.Machine = m

@@ -11,12 +11,12 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// In the journal, an entry is its term followed by its record.
+// termBytes is the size of an encoded term. The journal stores each log entry as its term, followed by its record (the payload).
 const termBytes = 8
 
-var frameBytes = 4 << 20 // roughly the most bytes of entries that go into one frame of the journal
+var frameBytes = 4 << 20 // the approximate size limit of one journal frame, in bytes
 
-// openLog opens the journal on d, and reads the entries that come after b, the end of the snapshot.
+// openLog opens the journal on disk d and loads the log from it. b says where the snapshot ends; only later entries are loaded.
 func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 	l = new(Log)
 	l.restartAt(b)
@@ -132,7 +132,7 @@ func (l *Log) unwritten() (frame [][]byte) {
 	return frame
 }
 
-// ReadEntry returns the log entry that a journal entry holds. Its record shares memory with e.
+// ReadEntry decodes the journal entry e into a log entry. The result's Record shares memory with e.Data.
 func ReadEntry(e journal.Entry) (Entry, error) {
 	at, err := positionOf(e)
 	if err != nil {

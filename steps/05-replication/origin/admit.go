@@ -8,24 +8,28 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// A history is the line of log entries since a restore: see history.go. A node with data admits only messages from its own history, or from empty nodes.
+// Each restore from a backup begins a new line of log entries, called a history: see history.go. This file keeps
+// nodes of different histories apart. A node with data admits messages only from its own history, or from empty nodes.
 //
-// An empty directory has no history, and must not adopt that of the first node that speaks: that may be an old
-// machine that somebody has switched on again. So it admits the messages of any history, and adopts one only when
-// a leader begins to send it the log. An old machine on its own never gets that far. From step 07 on it cannot
-// win an election, and in steps 05 and 06 a leader sends nothing to a new voter until enough voters have confirmed that it still leads.
-// (docs/running.md lists the cases in which old machines can still lead.)
+// An empty node has no history yet. It must not adopt the history of the first node that contacts it, because the
+// sender may be an outdated machine that somebody has switched on again. So an empty node admits messages from any
+// history, but adopts a history only when a leader begins to send it the log. An outdated machine on its own never
+// sends the log. From step 07 on, it cannot win an election. In steps 05 and 06, a leader sends no entries to a new
+// voter until enough voters have confirmed that it still leads.
+// (docs/running.md lists the cases in which outdated machines can still lead.)
 // The control plane has no log, and adopts the history that a majority of the voters report.
 //
-// There are two exceptions.
+// There are two cases in which an empty node refuses messages.
 //
-//   - A backup that is started as a test does have a leader, and its log holds the addresses of the original's nodes. So a restored
-//     history is admitted only if one of the two nodes has the other's address from a source other than the log: see Contact.
-//   - Each restore skips a million terms (see package node), and no node may carry those terms back to a history
-//     with fewer restores. So a node that has entered a term of a restored history refuses all histories with fewer restores.
+//   - Somebody may start a copy of a backup as a test. The copy has a leader, and its log holds the addresses of the
+//     original cluster's nodes. So an empty node admits a restored history only if one of the two nodes learnt the
+//     other's address from a source other than the log: see Contact.
+//   - Each restore skips a million terms (see package node). A node must not carry such a high term into a cluster
+//     with fewer restores. So once a node has entered a term of a restored history, it refuses all histories with
+//     fewer restores.
 
-// ErrLaterTerm means that an empty node has entered a term of a cluster that was restored more often than the
-// sender's. Admit returns it wrapped.
+// ErrLaterTerm means that an empty node refuses a sender whose cluster may be out of date. The node has already
+// entered a term of another cluster, which has been through more restores than the sender's. Admit wraps this error.
 var ErrLaterTerm = errors.New("it has no data, but has entered a term of a cluster that was restored more often")
 
 // Contact describes a batch of messages from another node.
@@ -34,9 +38,9 @@ type Contact struct {
 	History string // the sender's history ID, which identifies the restore that its data comes from: see history.go
 
 	SenderIsNamed      bool // the operator has given this node the sender's address
-	AddressIsConfirmed bool // the sender has this node's address from the operator or from this node, not only from its log
+	AddressIsConfirmed bool // the sender learnt this node's address from the operator or directly from this node, not just from a log entry
 
-	claim node.Claim // the combined effect that the batch's messages would have on an empty node
+	claim node.Claim // whether the batch's messages would make an empty node enter a term or join the sender's cluster
 }
 
 // Add adds one message to the batch that c describes. It records whether the message would make an empty node enter a term or join the sender's cluster.
@@ -71,8 +75,9 @@ func (o *Origin) Admit(c Contact) error {
 	}
 }
 
-// admitWhileEmpty does the work of Admit for a node that has no data, and so no history ID yet. If the batch makes the node
-// adopt the sender's history ID or enter a restored cluster's term, admitWhileEmpty first records that in the file "origin".
+// admitWhileEmpty does the work of Admit for a node that has no data, and so no history ID yet. A batch can make
+// such a node adopt the sender's history ID, or enter a term of a restored cluster. admitWhileEmpty persists
+// either change in the file "origin" before it admits the batch.
 func (o *Origin) admitWhileEmpty(c Contact) error {
 	restores := restoresIn(c.History)
 	mayBeTrial := restores > 0 && !c.SenderIsNamed && !c.AddressIsConfirmed
@@ -92,8 +97,8 @@ func (o *Origin) admitWhileEmpty(c Contact) error {
 	return nil
 }
 
-// adopt makes this empty node join the sender's cluster, by persisting the sender's history ID. It returns an error
-// instead until c.claim.Backers nodes with that history ID have asked this node to join.
+// adopt makes this empty node join the sender's cluster, by persisting the sender's history ID. First, enough nodes
+// with that history ID must have asked this node to join: c.claim.Backers of them. Until then, adopt returns an error.
 func (o *Origin) adopt(c Contact) error {
 	o.backers[c.From] = c.History
 	backers := 0

@@ -9,9 +9,9 @@ import (
 // A node must be able to reply to any node that contacts it. Say n4 joins while n3 is down, and later
 // leads. n4's address is in the log, but n3 gets that log only by replying to n4.
 //
-// So a node without a configured Address sends, in batch.Listed, the address that the membership list
-// has for it. That list may be out of date too, so the receiver uses the listed address only if it
-// knows no other address for the sender, or cannot connect to the one it knows.
+// So each batch of messages carries its sender's address. A node that has no configured Address looks itself up in
+// the membership list, and sends that address in batch.Listed. The sender's list may be out of date too. So the
+// receiver uses batch.Listed only if it knows no other address for the sender, or cannot connect to the one it knows.
 
 // listedAddress returns this node's address in the membership list, for batch.Listed. It returns "" if
 // the node has a configured Address, or is not listed.
@@ -33,8 +33,8 @@ func (t *Transport) addressToRecord(in batch) string {
 	return in.Address
 }
 
-// connect dials a peer at its recorded address. If that fails, it tries the address that the peer sent in
-// batch.Listed, from its own membership list. It returns the connection, and the address that it dialled last.
+// connect dials a peer at its recorded address. If that fails, connect tries the address that the peer gave for
+// itself in batch.Listed. It returns the connection, and the last address that it dialled.
 func (t *Transport) connect(id node.ID) (net.Conn, string, error) {
 	var recorded, listed string
 	t.withPeer(id, func(p *peer) {

@@ -8,8 +8,9 @@ import (
 
 // sortedItems is the part of btree.Map that this package uses.
 //
-// It is an interface only to keep builds fast. With the generic type in a field of Map, Go would compile the
-// whole B-tree again for each package that uses a Map, even indirectly, at half a second each.
+// It is an interface only to keep builds fast. If a field of this package's Map had the generic type btree.Map, Go
+// would compile the whole B-tree again for each package that uses Map, even indirectly. That takes half a second
+// per package.
 type sortedItems interface {
 	Len() int
 	Get(key string) item
@@ -23,7 +24,8 @@ type sortedItems interface {
 
 type bTree struct{ *btree.Map[string, item] }
 
-// newSortedItems returns an empty tree. Inlining it would bring the generic type into its callers' packages.
+// newSortedItems returns an empty tree. It must not be inlined, or Go would compile the generic B-tree again in
+// each calling package, which slows down the build.
 //
 //go:noinline
 func newSortedItems() sortedItems { return bTree{new(btree.Map[string, item])} }

@@ -12,9 +12,9 @@ import (
 // and n3's at entry 8 of the same term. Both would vote for n2, which makes two out of three. Only n3
 // would vote for n3, and rightly so: n1 and n2 may have committed entry 9.
 //
-// If several servers would win, choose prefers the one that was least recently named leader, and then
-// the most up-to-date log. Otherwise a server that reaches the plane but not its followers would be
-// named again and again.
+// If several servers would win, choose prefers the one that the plane has least recently appointed as leader, and
+// then the one with the most up-to-date log. Without the first rule, the plane would keep appointing a server
+// that can reach the plane but cannot reach its followers.
 func (p *Plane) choose(c *cluster) *server {
 	var candidates []*server
 	for _, s := range p.servers {
@@ -40,16 +40,17 @@ func (p *Plane) choose(c *cluster) *server {
 	})
 }
 
-// mayLead reports whether s would win an election among the servers for which mayVote returns true. s must be a voter or a node
-// that is being removed. Its quorum must not depend on a server that may have lost entries which s lacks.
+// mayLead reports whether server s may become the leader. It must be a voter, or a node that is being removed. It
+// must be able to win an election among the servers for which mayVote returns true. And the win must not depend on
+// the vote of a server that may have lost entries, because s might lack those entries too.
 func (p *Plane) mayLead(s *server, mayVote func(*server) bool) bool {
 	wins := p.elects(s, mayVote) || p.electsLeaving(s, mayVote)
 	return wins && p.conclusive(s, mayVote)
 }
 
-// elects reports whether s would win an election. Only servers for which mayVote returns true can
-// vote, and each votes for s unless its own log is more up to date. To win, s needs a quorum of the
-// voters that its own log names. In mode Any it needs no votes.
+// elects reports whether server s would win an election. Only servers for which mayVote returns true can vote. Each
+// votes for s, unless the voter's log is more up to date than the log of s. To win, s needs a majority of the
+// voters in its own membership list, s.Voters. If the plane's mode is Any, s needs no votes.
 func (p *Plane) elects(s *server, mayVote func(*server) bool) bool {
 	isVoter := slices.Contains(s.Voters, members.Voter{ID: s.id, Disk: s.Disk})
 
@@ -65,9 +66,9 @@ func (p *Plane) elects(s *server, mayVote func(*server) bool) bool {
 	return isVoter && (hasQuorum || p.config.Mode == Any)
 }
 
-// agrees reports whether the server "other" would vote for the candidate s. The parameter voter is how
-// s.Voters lists that server. The vote must come from the disk voter.Disk, because a new disk has
-// forgotten what the old one acknowledged.
+// agrees reports whether the server "other" would vote for the candidate s. The parameter voter is the entry
+// for "other" in the candidate's membership list, s.Voters. The vote counts only if "other" still has the disk that this
+// entry names, because a new disk has forgotten what the old one acknowledged.
 //
 // In a new cluster, voter.Disk may still be 0. Then s is the only real voter so far and has
 // every committed entry, so there are no logs to compare.

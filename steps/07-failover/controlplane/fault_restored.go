@@ -2,8 +2,8 @@ package controlplane
 
 import "zeyrho/steps/05-replication/node"
 
-// Claim tells package origin how many servers must have reported before a control plane with an empty disk may
-// serve the sender's cluster: a majority of that cluster's voters. Package origin enforces this.
+// Claim tells package origin when a control plane with an empty disk may join the sender's cluster: once a majority
+// of that cluster's voters have sent a Report. Package origin refuses the Reports until then.
 func (r Report) Claim() node.Claim { return node.Claim{Backers: len(r.Voters)/2 + 1} }
 
 // Claim reports that an Order may make its receiver enter a new term. Package origin, which keeps a restored

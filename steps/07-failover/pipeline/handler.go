@@ -41,14 +41,14 @@ import (
 )
 
 const (
-	// The most requests and bytes in a batch, and the most bytes in the body of one of its requests.
+	// The limits on a batch: its number of requests, its size in bytes, and the size of each request's body.
 	maxRequests = 128
 	maxBytes    = 256 << 10
 	maxBody     = 64 << 10
 
-	// maxBatches is how many batches a server handles at once. A further batch waits up to a second and is then
-	// refused; its requests can still be sent one by one. The wait is short because a client that has stopped
-	// reading its responses keeps its batch open until the server disconnects it.
+	// maxBatches is how many batches a server handles at once. A further batch waits up to a second for a free slot,
+	// and is then refused; its requests can still be sent one by one. A longer wait might not help: a client that has
+	// stopped reading its responses holds its slot until the server disconnects that client.
 	maxBatches = 32
 )
 
@@ -91,8 +91,8 @@ func invalid(format string, args ...any) *server.Problem {
 
 // admit reads the body of a batch and takes one of the server's maxBatches slots for it, or returns an error response.
 //
-// It takes the slot only after reading, so that a client that sends slowly holds none. The batch stays
-// unparsed until then, because parsed headers can take fifteen times as much memory.
+// It takes the slot only after reading the body, so that a slow sender does not hold a slot. The caller parses the
+// batch only once it has the slot, because parsed headers can take fifteen times as much memory as their text.
 func admit(w http.ResponseWriter, r *http.Request, slots chan<- struct{}) ([]byte, *server.Problem) {
 	size := r.ContentLength
 	if size > maxBytes {

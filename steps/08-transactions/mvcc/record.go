@@ -41,7 +41,7 @@ func (t Txn) Record() []byte {
 	return t.AppendRecord(make([]byte, 0, size))
 }
 
-// AppendRecord appends the log encoding of t to b. No range of t may have a negative Count, which Txn.Check ensures.
+// AppendRecord appends the log encoding of t to b. Every range in t must have a Count of 0 or more; Txn.Check verifies that.
 func (t Txn) AppendRecord(b []byte) []byte {
 	b = append(b, recordPrefix...)
 	for _, key := range sortedKeys(t.If) {
@@ -195,8 +195,8 @@ func (r *recordReader) require(ok bool) bool {
 	return ok
 }
 
-// leadingNumber returns the number that b begins with and how many digits it has. The width is 0 if
-// there is no number, if it has a leading zero, or if it is too large.
+// leadingNumber parses the decimal number at the start of b, and returns its value and its width in digits. The width
+// is 0 if there is no number, or if the number has a leading zero or is too large.
 func leadingNumber(b []byte) (n uint64, width int) {
 	for width < len(b) && '0' <= b[width] && b[width] <= '9' {
 		width++

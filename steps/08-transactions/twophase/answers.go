@@ -8,13 +8,14 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// vote answers yes if the conditions of t hold, and then applies t and writes the transaction record, atomically.
-// The parameter yes is the command that writes that record. If a condition fails, vote answers no, with a conflict.
+// vote decides whether this group accepts req. If the conditions of t hold, the vote is yes: vote applies t and writes
+// the transaction record, atomically. The last argument is the command that writes that record. If a condition fails,
+// the vote is no, and the result is a conflict.
 //
-// A no vote must be final. Suppose req needs x to be absent, x exists, and the client is told that nothing has
-// happened. Then x is deleted, and a delayed duplicate of req arrives, whose condition now holds. If req has
-// an Idempotency-Key (see Request.Numbered), the session table stops that duplicate. Otherwise vote stops it
-// by recording the transaction as aborted.
+// A vote of no must be final. Suppose req requires key x to be absent, but x exists, so the client is told that nothing
+// has happened. Then x is deleted, and a delayed duplicate of req arrives. The condition now holds, but the duplicate
+// must not take effect. If req has an Idempotency-Key (see Request.Numbered), the session table stops the duplicate.
+// Otherwise vote stops it by recording the transaction as aborted.
 func (m *Map) vote(v kv.Version, req Request, t mvcc.Txn, yes kv.Command) kv.Result {
 	if !req.Numbered && m.Conflict(t) != nil {
 		m.save(v, recordOutcome(req, aborted))
@@ -23,9 +24,9 @@ func (m *Map) vote(v kv.Version, req Request, t mvcc.Txn, yes kv.Command) kv.Res
 	return m.applyAndSave(v, t, yes)
 }
 
-// repeat answers a prepare, a hold (read lock) or a primary's commit when the group already has a record, rec, with the
-// same transaction ID. It answers yes only if req is a duplicate of a request that was accepted, and the
-// transaction has not been aborted since.
+// repeat answers req when this group already has a transaction record, rec, with the same transaction ID. The request
+// is a prepare, a hold (read lock), or a commit at the transaction's primary group. The answer is yes only if req
+// duplicates an accepted request, and the transaction has not been aborted since.
 func (m *Map) repeat(v kv.Version, req Request, rec txnRecord) kv.Result {
 	if rec.state != aborted && rec.isAbout(req) {
 		return m.alreadyDone(v)
@@ -39,8 +40,8 @@ func (m *Map) save(v kv.Version, record kv.Command) kv.Result {
 	return kv.Result{Status: kv.Done, Version: v}
 }
 
-// applyAndSave applies t and updates a transaction record, atomically. The parameter record is the command that writes or
-// deletes the transaction record; it is added to the writes of t. If a condition of t fails, nothing is written.
+// applyAndSave applies t and updates a transaction record, atomically. The last argument is the command that writes
+// or deletes the record. That command is added to the writes of t, so if a condition of t fails, nothing is written.
 func (m *Map) applyAndSave(v kv.Version, t mvcc.Txn, record kv.Command) kv.Result {
 	if record.Op == kv.OpDelete {
 		t.Delete = append(slices.Clip(t.Delete), record.Key)
@@ -78,8 +79,8 @@ func (m *Map) refuse(v kv.Version, rec txnRecord) kv.Result {
 	return kv.Result{Status: kv.Conflict, Version: rec.version}
 }
 
-// Skip advances the map to version v without changing any key. Unlike an empty write, it does not count
-// towards the limit at which old read snapshots are evicted.
+// Skip advances the map to version v without changing any key. Old read snapshots are evicted after a certain amount
+// of writing. An empty write would count towards that amount, but Skip does not.
 func (m *Map) Skip(v kv.Version) {
 	keys := m.Map.Map // the tree under the mvcc.Map
 	keys.Write(v)

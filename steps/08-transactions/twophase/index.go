@@ -14,22 +14,23 @@ type index struct {
 	records   int            // how many transaction records there are
 	positions map[string]int // for each prepared transaction's ID, its index in the slice Map.Open
 	locks     Locks
-	past      []pastLocks // recent versions of the locks, oldest first, for read snapshots
+	past      []pastLocks // recent states of the lock table, oldest first; a read snapshot looks up the locks of its time here
 }
 
-// pastLocks is the lock table as it was at an earlier time. The field since is the version of the log entry that
-// produced this table, which stayed in force until the next lock was taken or released.
+// pastLocks is the lock table as it was at an earlier time. The table was in force from the version pastLocks.since
+// until the next lock was taken or released.
 type pastLocks struct {
 	since kv.Version
 	Locks
 }
 
-// maxPast limits how many old lock tables are kept: a table is dropped once maxPast locks have been taken or released
-// after it. For a read snapshot whose table is gone, LocksIn rebuilds the locks from the transaction records.
+// maxPast limits how many old lock tables are kept. A table is dropped once it is more than maxPast changes old, where
+// a change is one lock taken or released. If a read snapshot needs a dropped table, LocksIn rebuilds the locks from
+// the transaction records.
 var maxPast = 1 << 15
 
-// applyAndIndex calls the function apply with the current record of req's transaction. If that call changes the
-// record, applyAndIndex updates the index and the locks to match.
+// applyAndIndex looks up the record of req's transaction, and passes it to the given function, which applies req. If
+// the function changes the transaction's state, applyAndIndex updates the index and the locks to match.
 func (m *Map) applyAndIndex(req Request, apply func(txnRecord) kv.Result) kv.Result {
 	before := m.recordOf(req.ID)
 	r := apply(before)
@@ -46,7 +47,8 @@ func (m *Map) applyAndIndex(req Request, apply func(txnRecord) kv.Result) kv.Res
 	}
 	switch {
 	case after.state == prepared:
-		// req points into the log entry's memory, which the lock will outlive, so lock a copy decoded from the record.
+		// req shares memory with its log entry, and the lock lives longer than that entry. So store a separate copy of the
+		// request with the lock, decoded from the transaction record.
 		m.lock(decodePrepared(m.Get(recordKey(req.ID)).Value))
 		m.rememberLocks()
 	case before.state == prepared:
@@ -60,8 +62,8 @@ func (m *Map) applyAndIndex(req Request, apply func(txnRecord) kv.Result) kv.Res
 // cannot read the field.
 func (m *Map) Prepared() Prepared { return m.Open }
 
-// Find returns the prepare or hold request of the transaction id, and reports whether that transaction is
-// prepared here.
+// Find looks up a transaction by its ID. If the transaction is prepared in this group, Find returns its prepare or
+// hold (read lock) request, and true.
 func (m *Map) Find(id string) (Request, bool) {
 	i, ok := m.positions[id]
 	if !ok {
@@ -118,9 +120,9 @@ type readSnapshot struct {
 // ViewAt implements wire.Map. It returns the read snapshot at a timestamp, with the locks of that time: see ViewOf.
 func (m *Map) ViewAt(timestamp kv.Version) mvcc.View { return m.ViewOf(m.At(timestamp)) }
 
-// ViewOf pairs a read snapshot from At (the parameter then) with the locks that were held at its timestamp, so that
-// LocksIn need not scan the transaction records. If those locks are no longer kept, it returns the snapshot alone.
-// For a nil snapshot it returns nil.
+// ViewOf takes a read snapshot that Map.At returned, and attaches the locks that were held at the snapshot's timestamp.
+// LocksIn then need not scan the transaction records. If those locks are no longer kept, ViewOf returns the snapshot
+// alone. For a nil snapshot it returns nil.
 func (m *Map) ViewOf(then *tree.Frozen) mvcc.View {
 	if then == nil {
 		return nil

@@ -10,10 +10,14 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Run runs f in a transaction and commits it. After a conflict, or if the store has dropped the read snapshot, Run
-// retries, so f must have no side effects except through tx. If f returns any other error, nothing is written; Run
-// makes sure that f's reads were consistent, and then returns that error. An error that wraps kv.ErrUnknown means
-// that the transaction may have committed. Run does not retry then, so that it cannot commit twice.
+// Run runs f in a transaction and commits it. Run retries after a conflict, or if the store has dropped the read
+// snapshot. So f may run several times, and must have no side effects except through tx.
+//
+// If f fails for any other reason, nothing is written. Run returns f's error, but first checks that f's reads were
+// consistent, because inconsistent reads could have caused the error.
+//
+// An error that wraps kv.ErrUnknown means that the transaction may have committed. Run does not retry in that case,
+// because a retry could commit the transaction twice.
 func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.Version, error) {
 	pause := time.Millisecond
 	for {

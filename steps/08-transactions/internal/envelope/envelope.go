@@ -8,7 +8,7 @@ import "context"
 // The HTTP headers that clients and groups exchange.
 const (
 	GroupHeader = "Group" // the group that a request is meant for, URL-escaped
-	ShareHeader = "Share" // the key range of the group that returns a page of a scan: from=KEY&next=GROUP&to=KEY
+	ShareHeader = "Share" // in the response to a scan, the key range that the responding group owns: from=KEY&next=GROUP&to=KEY
 
 	// WaitingHeader, in a request, asks the server for an interim response (HTTP 102) if the request is blocked by
 	// a lock. In that response, the header describes the lock. Without this response, a client that times out would
@@ -19,12 +19,13 @@ const (
 // The URL paths at which a group reports its sharding state, such as its shard map, as a rebalance.Report.
 const (
 	PathShardMap = "/layout"         // the usual report; a group that has no shard map yet first obtains one and writes it to its log
-	PathStored   = "/layout/stored"  // the report of what is in the group's log now, even if the log holds no shard map yet
+	PathStored   = "/layout/stored"  // the report as stored in the group's log; unlike /layout, it does not first obtain a missing shard map
 	PathTransit  = "/layout/transit" // the report includes the keys that are being moved
-	PathAside    = "/layout/aside"   // the report includes the keys that a rejoin has quarantined; ?skip=N leaves out the first N
+	PathAside    = "/layout/aside"   // the report includes the quarantined keys, which the group keeps but no longer serves; ?skip=N leaves out the first N
 )
 
-// RejoinRequest is the body of POST /rejoin, which tells a group to catch up with the moves of keys that it has missed.
+// RejoinRequest is the body of POST /rejoin. That request tells a group to catch up after it has missed moves of keys
+// between groups, for example because it was restored from a backup.
 type RejoinRequest struct {
 	Group string `json:"group"`
 }
@@ -40,7 +41,7 @@ type Envelope struct {
 
 type key struct{}
 
-// With returns a context that addresses a request to the given group, and the new Envelope that the context carries.
+// With returns a context whose requests are addressed to the given group. It also returns the new Envelope in that context.
 func With(ctx context.Context, group string) (context.Context, *Envelope) {
 	e := &Envelope{Group: group}
 	return context.WithValue(ctx, key{}, e), e

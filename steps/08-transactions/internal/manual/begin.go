@@ -15,10 +15,11 @@ import (
 	"zeyrho/steps/support/shell"
 )
 
-// The shell has two kinds of transaction: the ordinary one between begin and commit, and manual ones, which
-// the user prepares and commits by name. A manual transaction is never part of the ordinary one. A user who
-// believes otherwise may write one half of a payment in each, and commit only one of them. So the code in this file
-// lets both kinds be open at the same time only if the ordinary transaction writes nothing.
+// The shell has two kinds of transaction. An ordinary one runs from "begin" to "commit". A manual one is a two-phase
+// commit that the user prepares and commits by name. The two are always independent, even if the user types the
+// manual one's commands after "begin". A user who doesn't know that could put the debit of a payment in one
+// transaction and the credit in the other, and commit only one of them. So the code in this file lets both kinds be
+// open at the same time only if the ordinary transaction writes nothing.
 
 var errInsideBegin = errors.New(`this line would be a second transaction, which the one since "begin" can neither commit nor undo; ` +
 	`to write in another group, type a plain put, or end this transaction first`)
@@ -52,8 +53,8 @@ func (c *coordinator) begin(ctx context.Context, args []shell.Word, out io.Write
 	return nil
 }
 
-// plainCommit commits the ordinary (begin ... commit) transaction. It refuses if that transaction has writes, and the
-// user has also worked on a manual two-phase commit since "begin" and left it undecided.
+// plainCommit commits the ordinary (begin ... commit) transaction. It refuses if both of these are true: the
+// transaction has writes; and since "begin", the user has worked on a manual two-phase commit that is still undecided.
 func (c *coordinator) plainCommit(ctx context.Context, args []shell.Word, out io.Writer) error {
 	for _, t := range c.sorted() {
 		if t.usedSinceBegin && !t.state.isFinal() && c.sessionWrites() {

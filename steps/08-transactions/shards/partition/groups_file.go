@@ -94,8 +94,8 @@ func (all Groups) checkFrom(i int) error {
 	return kv.CheckKey(from)
 }
 
-// claimAddresses validates the addresses of g, and adds them to the map owners, which gives the group name for each
-// address. It returns an error if an address is already taken.
+// claimAddresses validates the addresses of g, and records in the given map that each of them belongs to g. The map
+// goes from an address to a group's name. It is an error if an address is in the map already.
 func (g Group) claimAddresses(owners map[string]string) error {
 	for _, at := range saved.List(g.At) {
 		address, err := Address(at)

@@ -8,20 +8,23 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// A group that rejoins its store (catches up with moves that it missed) quarantines the keys that it no longer owns:
-// it keeps them, but does not serve them. They form a numbered list, oldest first. The n-th is stored under a key made
-// of quarantineKey(n), the client's key and, optionally, a label that names the store that the key came from.
+// A group that has missed moves, for example after a restore from a backup, catches up in a "rejoin". The group may
+// then hold keys that it no longer owns. It quarantines those keys: it keeps them, but does not serve them.
 //
-// Quarantined keys are normally never served again, because a delete leaves no tombstone. Suppose b
-// quarantines nina, and a client then deletes nina in a. If a move brought b's copy back, it would undo that
-// delete. There is one exception: a group that has left its store and later rejoins it gets back the keys that
-// it quarantined on leaving. Nobody has served them in that store in the meantime.
+// The quarantined keys form a numbered list, oldest first. The n-th is stored under a key with up to three parts:
+// quarantineKey(n), the client's key, and an optional label that names the store that the key came from.
+//
+// Quarantined keys are normally never served again, because a delete leaves no tombstone. Suppose group b
+// quarantines the key nina, and a client then deletes nina in group a. If a move brought b's copy back, it would undo
+// that delete. There is one exception. A group may leave its store for another one, and later return. It then serves
+// again the keys that it quarantined on leaving, because no group of the first store has served them in the meantime.
 
 // quarantineKey returns the prefix under which the n-th quarantined key is stored.
 func quarantineKey(n int) string { return fmt.Sprintf("%s%010d", quarantine, n) }
 
-// label returns the suffix that is appended to a quarantined key to name the store it came from: the store that sm
-// describes. It begins with a byte that no client's key contains. All shard maps of one store have the same label.
+// label returns a string that identifies the store that sm describes. All shard maps of one store have the same label.
+// A quarantined key is stored with this label as a suffix, to record which store the key came from. The label begins
+// with a byte that no client's key contains.
 func (sm ShardMap) label() string { return hidden + sm.Store + "/" + sm.Groups[0].Name }
 
 // parseQuarantineKey splits the stored key of a quarantined item into the client's key and the store's label.
@@ -42,8 +45,8 @@ func (r Rejoin) quarantineRule(now, next State) quarantineRule {
 		return r.olderQuarantineRule(now, next)
 	}
 	return func(key, label string) (bool, string) {
-		// The key was quarantined in the store that the group belongs to now. That store has served the key's range
-		// since, so a client may have deleted the key. Drop its label, so that it is never served again.
+		// The key was quarantined while the group belonged to its current store. Since then, that store has been serving
+		// the key's range, so a client may have deleted the key. Drop the key's label, so that the key is never served again.
 		if label == now.ShardMap.label() {
 			return false, ""
 		}
@@ -51,9 +54,9 @@ func (r Rejoin) quarantineRule(now, next State) quarantineRule {
 	}
 }
 
-// rebuildQuarantine releases from quarantine each key that the rule selects, unless the group already serves a key
-// of that name. It then quarantines the items in the parameter strays. It returns the new number of
-// quarantined keys, and the commands that delete the leftover items of the old quarantine list.
+// rebuildQuarantine rewrites the list of quarantined keys. First it releases each key that the rule selects, unless
+// the group already serves a key of that name. Then it adds the given items to the list. It returns the length of
+// the new list, and the commands that delete what is left of the old list.
 func (m *Map) rebuildQuarantine(rule quarantineRule, strays []Item) (int, []kv.Command) {
 	earlier := m.itemsIn(Span{quarantine, transit})
 	var list []Item
@@ -72,8 +75,8 @@ func (m *Map) rebuildQuarantine(rule quarantineRule, strays []Item) (int, []kv.C
 	return len(list), m.replaceQuarantine(earlier, list)
 }
 
-// replaceQuarantine stores items as the list of quarantined keys, numbered from 1. It returns the commands
-// that delete the items of the earlier list that were not overwritten.
+// replaceQuarantine stores the given items as the new list of quarantined keys, numbered from 1. The first argument
+// is the old list. Storing the new list overwrites some of the old items; the returned commands delete the rest.
 func (m *Map) replaceQuarantine(earlier, items []Item) (deletes []kv.Command) {
 	for i, it := range items {
 		m.insert(quarantineKey(i+1)+it.Key, it)

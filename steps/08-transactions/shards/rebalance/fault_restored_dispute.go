@@ -49,9 +49,9 @@ func list(spans []Span) string {
 	return cmp.Or(strings.Join(names, " and "), "nothing")
 }
 
-// checkKeyRanges returns an error if a group in move m's shard map serves a different key range from the one that sm,
-// the current shard map, gives it. It asks even the groups that take no part in the move, because any of them may
-// know of a move that this group lost in a restore.
+// checkKeyRanges runs before move m is planned. It checks that the groups really serve the key ranges that the current
+// shard map, sm, assigns to them, and returns an error otherwise. It asks even the groups that take no part in the
+// move. This group may have lost an earlier move in a restore from a backup, and any other group may know of that move.
 func checkKeyRanges(sm ShardMap, m Move, ask Ask) error {
 	for _, g := range m.ShardMap.Groups[1:] {
 		report, err := ask(g, false)
@@ -67,9 +67,10 @@ func checkKeyRanges(sm ShardMap, m Move, ask Ask) error {
 	return nil
 }
 
-// withProgressCheck wraps the function ask, which fetches another group's state. The wrapper fails if either that group
-// or this one (whose state is the parameter own) has lost a phase of a move, as can happen in a restore. The move's
-// next phase could otherwise overwrite or drop keys that clients have written.
+// withProgressCheck wraps ask(), which fetches another group's state. The wrapper compares that state with this
+// group's state, which is the first argument. It returns an error if either group has lost a phase of a move, as can
+// happen in a restore from a backup. Without this check, the move's next phase could overwrite or drop keys that
+// clients have written.
 func withProgressCheck(own State, ask Ask) Ask {
 	return func(g Group, withItems bool) (Report, error) {
 		report, err := ask(g, withItems)
@@ -96,8 +97,8 @@ func withProgressCheck(own State, ask Ask) Ask {
 	}
 }
 
-// Status returns the fields that this map adds to GET /status. It has a value receiver so that a Map, and not only a
-// *Map, shadows the Status of the embedded twophase.Map.
+// Status returns the fields that this map adds to GET /status. The receiver is a value on purpose. With a pointer
+// receiver, a Map value would not have this method, which must override the Status of the embedded twophase.Map.
 func (m Map) Status() map[string]any {
 	status := m.Map.Status()
 	if warning := m.State.Warning(); warning != "" {

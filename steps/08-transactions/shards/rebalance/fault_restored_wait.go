@@ -6,11 +6,12 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// A group that was restored from a backup may have given any of its keys away since that backup, and only the
-// other groups can tell it which. So it serves no keys until it has heard from them all. The start and the end
-// of that wait are log entries, so the wait survives a restart or a change of leader.
+// A group that was restored from a backup may have given keys away after the backup was taken. Only the other groups
+// know which keys. So the restored group serves no keys until it has heard from all other groups. The start and the
+// end of that wait are log entries, so the wait survives a restart or a change of leader.
 
-// Restored is the log entry with which a group that was restored from a backup begins or ends its wait to hear from the others.
+// Restored is a log entry that starts or ends a wait. After a restore from a backup, a group waits to hear from all
+// other groups before it serves keys.
 type Restored struct {
 	Waiting bool `json:"waiting"`
 }
@@ -26,9 +27,12 @@ func (m *Map) applyRestored(v kv.Version, r Restored) kv.Result {
 	return m.save(v, next)
 }
 
-// HearAll fetches the state of every other group that may know of a move that a restored group has forgotten. The
-// parameter own is the restored group's state. HearAll asks the groups listed in that state, in the shard map file (the
-// parameter file), and in each answer's shard maps. If a group does not answer, HearAll stops and returns the error.
+// HearAll fetches the other groups' states on behalf of a group that was restored from a backup. The restored group
+// may have forgotten a move, and any other group may know of that move.
+//
+// The first argument is the restored group's state, and the second is the shard map from the configuration file. HearAll
+// asks every group that either of them lists, and then any further groups that the answers list. If a group does not
+// answer, HearAll stops and returns the error.
 func HearAll(own State, file ShardMap, ask Ask) ([]State, error) {
 	var states []State
 	asked := map[string]bool{own.Group: true}

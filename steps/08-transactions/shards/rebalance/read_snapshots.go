@@ -6,11 +6,12 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// A read snapshot shows the key range that its group had at the time. This file stops a transaction that began
-// before a move from relying on that range afterwards.
+// A read snapshot holds the keys that its group owned when the snapshot was taken. A later move changes which keys
+// the group owns. The code in this file stops a transaction from relying on a snapshot from before such a move.
 
-// splitPointsMovedSince reports whether t has scanned a range, and keys have moved into or out of this group after
-// t's read timestamp. Moved keys keep their old versions, so a range could look unchanged although it holds different keys.
+// splitPointsMovedSince reports whether a move may have invalidated a scan of transaction t. That is the case if t has
+// scanned any range, and keys moved into or out of this group after t's read timestamp. The usual conflict check could
+// miss the change, because moved keys keep their old versions.
 func (m *Map) splitPointsMovedSince(t mvcc.Txn) bool {
 	return len(t.Ranges) > 0 && t.At < m.State.Changed
 }

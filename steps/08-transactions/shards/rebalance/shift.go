@@ -11,7 +11,7 @@ import (
 // This file computes a move from the requested split point: its source, its destination, its key range and the
 // resulting shard map.
 
-// Shift returns the move that makes goal.From the first key of the group named goal.Name. Its errors wrap
+// Shift returns the move after which the key range of the group goal.Name begins at the key goal.From. Its errors wrap
 // kv.ErrInvalid.
 func (sm ShardMap) Shift(goal Group) (Move, error) {
 	sm.Number++

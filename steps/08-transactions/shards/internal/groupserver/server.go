@@ -21,8 +21,9 @@ import (
 // Store wraps a wire.Store. A request for a locked key waits for the lock, so clients need not know about
 // two-phase commit.
 //
-// A write calls the wire.Store's method, and retries if a lock or a move made its log entry a no-op. A read calls
-// ReadView instead of Get or Scan, because it must check the locks and read the keys in the same version of the map.
+// For a write, Store calls the wire.Store's method. If the write's log entry had no effect, because its keys were
+// locked or being moved, Store retries. For a read, Store calls ReadView instead of Get or Scan, because it must check
+// the locks and read the keys in the same version of the map.
 type Store struct {
 	*wire.Store
 	book  *addressbook.Book // the address book, which also knows which nodes are alive; nil until ServeBook is called
@@ -30,11 +31,11 @@ type Store struct {
 	name  string            // the name of this node's group; "" if it is the only group
 
 	joined    atomic.Bool // whether this node has found its group's name and a shard map in the log
-	compared  atomic.Bool // whether this node has asked the other groups if its group has missed a move
-	finishing atomic.Bool // whether some request is already finishing a move of keys that its client has abandoned
+	compared  atomic.Bool // whether this node has compared its group's state with the other groups', to detect a missed move
+	finishing atomic.Bool // whether a blocked request is already finishing a stalled move of keys; only one at a time does so
 	copier    copier
 
-	unmarkRestored atomic.Pointer[func() error] // non-nil while this node is flagged as restored from a backup: see MarkCopy
+	unmarkRestored atomic.Pointer[func() error] // a callback that clears this node's "restored from a backup" flag; nil if the flag is not set: see MarkCopy
 
 	waiters       chan struct{} // a semaphore that limits how many requests wait for keys
 	queue         *queue
@@ -78,7 +79,9 @@ func (s *Store) Get(ctx context.Context, key string) (kv.Item, error) {
 			it = v.Get(key)
 		}
 	})
-	if err != nil && isPinned(ctx) { // if another group owns the key, return that error instead, because the read timestamp may come from that group too
+	// The read named a snapshot with ?at=, and failed. If another group owns the key, the client may have got its
+	// timestamp from that group, so the timestamp means nothing here. In that case, redirect the client instead.
+	if err != nil && isPinned(ctx) {
 		if state, unknown := s.localState(ctx); unknown == nil && !state.Owns(need) {
 			err = s.refuse(ctx, state, need)
 		}
@@ -125,9 +128,12 @@ func (s *Store) Txn(ctx context.Context, id session.Identity, body []byte) (kv.V
 	return r.Version, err
 }
 
-// readWhenFree calls the function read, and waits and retries as long as a move or a prepared transaction blocks its
-// keys. That function must pass the keys that it needs to the callback free, and discard its result if the callback
-// returns false. (The keys cannot be a parameter: a scan knows how far its page reaches only when it has read it.)
+// readWhenFree runs a read, given as a function. While a move or a prepared transaction blocks the keys that the read
+// needs, readWhenFree waits and then runs the read again.
+//
+// The read function must pass the keys that it needs to its callback, free(). If free() returns false, the keys are
+// blocked, and the read must discard its result. The keys cannot be a parameter of readWhenFree, because a scan knows
+// which keys its page covers only after reading the page.
 //
 // In this function and the following ones, an mvcc.Txn only lists keys. Its versions and values do not matter.
 func (s *Store) readWhenFree(ctx context.Context, read func(v mvcc.View, free func(mvcc.Txn) bool)) error {
@@ -172,9 +178,8 @@ func isPinned(ctx context.Context) bool {
 	return timestamp != 0
 }
 
-// checkRetryable returns an error if a blocked read uses a read snapshot, because a retry would be blocked
-// again. A read snapshot never changes, so a lock in it is never released. The client has to take a new
-// snapshot.
+// checkRetryable returns an error if retrying a blocked read is pointless, which is the case if the read uses a read
+// snapshot. A snapshot never changes, so a lock in it is never released. The client has to take a new snapshot.
 func checkRetryable(ctx context.Context) error {
 	if timestamp, _ := wire.ReadTimestamp(ctx); timestamp != 0 {
 		return wire.GoneProblem(timestamp)
@@ -182,13 +187,13 @@ func checkRetryable(ctx context.Context) error {
 	return nil
 }
 
-// writeWhenFree calls the function write, which logs an entry, again and again until that entry is not deferred. An
-// entry is deferred, and changes nothing, if one of its keys is locked, frozen or another group's when it is
-// applied. Then awaitKeys waits for those keys, or returns the error that redirects the client.
+// writeWhenFree calls write(), which logs an entry, and repeats the call for as long as the entry is deferred. The
+// state machine defers an entry, and changes nothing, if one of the entry's keys is locked, is frozen for a move, or
+// belongs to another group. Between calls, awaitKeys waits for those keys, or returns an error that redirects the client.
 //
-// Why log a write of another group's key at all? Suppose a put of nina succeeds here, its reply is
-// lost, and nina moves. Only this group's session table knows that the retry is a retry. The other
-// group would apply it a second time.
+// Why log a write of another group's key, instead of redirecting the client at once? Suppose a put of the key nina
+// succeeds here, its reply is lost, and nina moves to another group. The client then retries. Only this group's
+// session table can recognise the retry as a duplicate. The other group would apply the put a second time.
 func (s *Store) writeWhenFree(ctx context.Context, write func() (kv.Result, error), keys func() mvcc.Txn) (kv.Result, error) {
 	r, err := write()
 	if err != nil || !twophase.WasDeferred(r) {

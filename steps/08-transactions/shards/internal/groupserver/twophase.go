@@ -50,8 +50,8 @@ func (s *Store) serveTwoPhase(ctx context.Context, id session.Identity, body []b
 		return r.Version, err
 	}
 
-	// There are two kinds of conflict, so r.Version chooses the error message. It is 0 if a condition on the keys
-	// failed. If an existing transaction record caused the refusal, r.Version is that record's version.
+	// A conflict has two possible causes, with different error messages. If a condition on the keys failed, r.Version
+	// is 0. If the request contradicts an existing transaction record, r.Version is that record's version.
 	if lostToRecord := r.Version > 0 || p.Do == twophase.Release; lostToRecord {
 		return r.Version, s.explainRefusal(ctx, p)
 	}
@@ -75,8 +75,9 @@ func (s *Store) logRequest(ctx context.Context, q machine.Request, p twophase.Re
 	return s.writeWhenFree(ctx, write, p.Share)
 }
 
-// checkPrimary returns an error if the primary group of the prepare p does not come before this group in key order. If
-// two groups were each other's primary, neither would decide the transaction.
+// checkPrimary validates the prepare request p. The request names a primary, the group that decides whether the
+// transaction commits. The primary must come before this group in key order. Otherwise two groups could be each
+// other's primary, and neither would decide.
 func (s *Store) checkPrimary(ctx context.Context, p twophase.Request) error {
 	v, err := s.viewWith(ctx, p.Primary)
 	if err != nil {
