@@ -57,10 +57,12 @@ func (l *writerLock) lock(ctx context.Context) error {
 	return err
 }
 
-// wait waits for the flock in a background goroutine, because a context cannot cancel a system call. If
-// the caller gives up, l.turn (the mutex for this process's writers) stays locked until the background
-// goroutine has got the flock and released it. Otherwise that late release could unlock the file under
-// the next writer. So an open file has at most one background goroutine.
+// wait waits for the flock. It makes the system call in a background goroutine, because a context cannot
+// cancel a system call.
+//
+// If the caller gives up, that goroutine still gets the flock in the end, and the flock must then be released.
+// Until then, l.turn (the mutex for this process's writers) stays locked. Otherwise the late release could
+// unlock the file while the next writer is using it. So only one such wait is ever in progress per open file.
 func (l *writerLock) wait(ctx context.Context) error {
 	got := make(chan error, 1)
 	go func() { got <- l.flock(syscall.LOCK_EX) }()

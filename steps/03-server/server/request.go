@@ -65,8 +65,8 @@ func known(h http.Header, v kv.Version) bool {
 	return anyTag(h["If-None-Match"], func(tag string) bool { return strings.TrimPrefix(tag, "W/") == ETag(v) })
 }
 
-// anyTag reports whether a header's lines contain the wildcard *, or an entity tag that the
-// function sought accepts.
+// anyTag reports whether a header's lines contain the wildcard *, or an entity tag for which
+// sought(tag) returns true.
 func anyTag(lines []string, sought func(tag string) bool) bool {
 	for _, line := range lines {
 		for _, tag := range tags.FindAllString(line, -1) {

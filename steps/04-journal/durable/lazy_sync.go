@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// With StoreConfig.SyncEvery, a commit doesn't sync. The first commit after a sync starts a timer,
-// and the store syncs when it fires. By default there is no timer, because every commit syncs.
+// If StoreConfig.SyncEvery is set, a commit doesn't sync. Instead, the first commit after a sync starts a timer,
+// and the store syncs when the timer fires. By default there is no timer, because every commit syncs.
 
 // waitForRequests waits until the queue has requests, and meanwhile syncs whenever the SyncEvery timer fires.
 // It returns false if ctx ends first.
 func (s *Store) waitForRequests(ctx context.Context) bool {
 	for {
 		select {
-		case <-s.syncDue: // a sync that is due comes first: the select below would choose at random between it and the queue
+		case <-s.syncDue: // check this first: if the queue were ready too, the select below would choose between the two at random
 			s.lazySync()
 		default:
 		}

@@ -10,12 +10,12 @@
 // That frame proves the sync: entry 2 was durable once, so no power failure tore it. Open then
 // truncates nothing and reports which byte of which file is damaged.
 //
-// Some corruption looks exactly like a torn write. The frames that the last sync covered have no later
-// frame to prove that sync. With a sync after every frame, that is one frame. If there are more, Close
-// adds an empty frame as their proof, but a killed process can't. If such frames are damaged or lost,
-// they look as if they had never been completed. The same goes for a lost last sector that held several
-// small frames and their proofs, and for a last file that is gone, or was truncated between two frames.
-// Only a replica can detect those losses (step 05).
+// Some corruption looks exactly like a torn write. The last sync is the weak spot, because no later frame
+// proves it. If every frame is synced on its own, that affects only the last frame. If the last sync covered
+// several frames, Close adds an empty frame as their proof, but a killed process never calls Close. Frames
+// without a proof that are damaged or lost look as if they had never been completed. Open also misses a
+// lost last sector that held several small frames together with their proofs, and a last file that is gone
+// or was truncated between two frames. Only a replica can detect those losses (step 05).
 //
 // Only one goroutine may use a Journal, with one exception: see Read. A Journal does not
 // know what its entries mean.

@@ -10,8 +10,8 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// Open opens the journal on d, or creates one. Unless replay is nil, Open calls it for
-// every entry, in order. An entry's bytes are valid until replay returns. If replay returns
+// Open opens the journal on d, or creates one. It calls the function replay for every entry, in
+// order, unless replay is nil. An entry's bytes are valid only during that call. If replay returns
 // an error, Open fails.
 //
 // When Open returns, everything it found is on the disk and will be found again. Until
@@ -113,11 +113,13 @@ func (j *Journal) replayFrames(sc *scanner, replay func(Entry) error) error {
 	}
 }
 
-// truncateIfTorn truncates the segment at a bad frame if the frame can be a torn write, one that a crash
-// interrupted. Otherwise it reports corruption, and changes nothing.
+// truncateIfTorn handles a bad frame. If the frame could be a torn write (a write that a crash interrupted),
+// it truncates the segment there. Otherwise it reports corruption, and changes nothing.
 func (j *Journal) truncateIfTorn(sc *scanner, bad *badFrame, lastSegment bool, r *Recovery) error {
 	var proof syncProof
-	if lastSegment && !bad.checksumsMatch { // any other bad frame is corruption whatever follows it, so don't search
+	// Look for a later frame that proves that the bad frame was synced. Skip the search if the bad frame is in
+	// an earlier segment or has valid checksums: then it is corrupt in any case.
+	if lastSegment && !bad.checksumsMatch {
 		var err error
 		if proof, err = findProof(j.tail, sc); err != nil {
 			return err

@@ -14,11 +14,13 @@ import (
 
 // Config configures a store. A zero field means the default.
 type Config struct {
-	Sessions    int           // how many sessions a new store remembers; default 10,000
-	SyncEvery   time.Duration // longest delay from an acknowledgement to its sync; 0 means sync first; see durable.StoreConfig
-	SegmentSize int64         // bytes per journal file; default 64 MiB
-	Batch       int           // maximum number of requests that share a sync; default 1,000
-	Queue       queue.Config  // limits on the write queue's size and on a write's wait; default 8 MiB and 1 s
+	Sessions int // how many sessions a new store remembers; default 10,000
+	// SyncEvery is how long an acknowledged write may wait for its sync. With 0, every write is synced
+	// before it is acknowledged. See durable.StoreConfig.
+	SyncEvery   time.Duration
+	SegmentSize int64        // bytes per journal file; default 64 MiB
+	Batch       int          // maximum number of requests that share a sync; default 1,000
+	Queue       queue.Config // limits on the bytes in the write queue, and on how long a write may wait there; default 8 MiB and 1 s
 }
 
 // Open opens the store on d, or creates one. It returns once the whole journal has been

@@ -13,7 +13,7 @@ type AppendHeader struct {
 	ClusterID    string
 	PrevSum      uint32            // a checksum of the contents of the entry at AppendEntries.Prev; 0 means none
 	Process      uint64            // the leader's incarnation number, an ID that changes whenever the leader restarts
-	Echo         uint64            // the ReplyHeader.Process of the latest reply that the leader accepted from this follower, or 0: see mayPredateProcess
+	Echo         uint64            // the follower's incarnation number (ReplyHeader.Process) as the leader last heard it, or 0: see mayPredateProcess
 	Replacements node.Replacements `cbor:",omitzero"`
 }
 
@@ -23,19 +23,21 @@ type ReplyHeader struct {
 	Disk         uint64            // the random ID of the follower's disk
 	Full         bool              // whether the follower's disk is full
 	Last         node.Position     // the index and term of the follower's last entry
-	Differs      bool              // whether the leader sent an entry of its own term that the follower already has, but with different contents
-	Forgetful    bool              // whether the follower's disk is new or restored, so that it may once have been in a later term than it reports
+	Differs      bool              // whether the leader reused a log position: it sent an entry of its own term, and the follower has different contents at that index and term
+	Forgetful    bool              // whether the follower may have forgotten a later term than the one it reports, because its disk is new or was restored from a backup
 	Process      uint64            // the follower's incarnation number, an ID that changes whenever the follower restarts
-	Echo         uint64            // the AppendHeader.Process of the message being answered, or 0: see mayPredateRestart
+	Echo         uint64            // the leader's incarnation number (AppendHeader.Process), copied from the message being answered, or 0: see mayPredateRestart
 	Replacements node.Replacements `cbor:",omitzero"`
 
-	Lease time.Duration `cbor:",omitzero"` // step 07: how long the read lease that this reply grants lasts, counted from when the AppendEntries was sent
+	// Lease is the length of the read lease that this reply grants to the leader (step 07 only). The lease
+	// begins at the time when the leader sent the AppendEntries.
+	Lease time.Duration `cbor:",omitzero"`
 }
 
 // Kinds lists the Go types of the guard's two headers, so that the transport can encode them.
 var Kinds = []reflect.Type{reflect.TypeFor[AppendHeader](), reflect.TypeFor[ReplyHeader]()}
 
-// addHeaders adds a header to each of replication's messages in the outbox that has none yet.
+// addHeaders adds a header to each AppendEntries and AppendEntriesReply in the outbox, unless the message already has one.
 func (g *Guard) addHeaders() {
 	out := g.Replication.Out.Messages
 	for i, m := range out {
@@ -45,7 +47,7 @@ func (g *Guard) addHeaders() {
 		switch body := m.Body.(type) {
 		case replication.AppendEntries:
 			out[i].Header = g.appendHeader(m.To, body)
-		case replication.AppendEntriesReply: // in step 06, the acknowledgement of a snapshot
+		case replication.AppendEntriesReply: // only step 06 sends a reply without a header, to acknowledge a snapshot
 			out[i].Header = g.replyHeader(0)
 		}
 	}
@@ -77,17 +79,19 @@ func (g *Guard) replyHeader(echo uint64) ReplyHeader {
 }
 
 // processNumber returns the node's incarnation number, which identifies one run of the node, from a start to the
-// next stop. It adds up the disk's ID, the log's last index and the time, because any earlier run differed in at
-// least one of them. It is never 0: a leader sends 0 in AppendHeader.Echo until it has heard from the node.
+// next stop. The number is the sum of the disk's ID, the log's last index and the time, because any two runs differ
+// in at least one of these. The number is never 0, because 0 in AppendHeader.Echo means that the leader has not
+// heard from the node yet.
 func processNumber(r *node.Replica, last uint64) uint64 {
 	return (r.Disk + last + uint64(r.Now)) | 1<<63
 }
 
 // mayPredateProcess reports whether an AppendEntries may have been sent before this node last started.
 //
-// Such a message may have been meant for an earlier run of the node, even one with another disk. Say a
-// heartbeat that gives the leader's last index as 2 is delayed, while n2 acknowledges entries 3 to 5
-// and is then wiped. If n2 believed that heartbeat, it would think that it had caught up at entry 2.
+// Such a message may have been meant for an earlier run of the node, perhaps with a different disk. Say
+// a heartbeat to n2 says that the leader's log ends at entry 2, and that heartbeat is delayed. Meanwhile
+// n2 acknowledges entries 3 to 5, and then its disk is wiped. If n2 now believed the old heartbeat, n2
+// would think that it had caught up as soon as it had entry 2.
 //
 // So each reply carries the follower's incarnation number, which changes at every restart, and each
 // AppendEntries echoes the number that the leader last heard. If a follower finds its current number
@@ -96,7 +100,7 @@ func (g *Guard) mayPredateProcess(h AppendHeader) bool {
 	return h.Echo != g.process
 }
 
-// mayPredateRestart reports whether a reply may answer a message that this leader sent before it restarted.
+// mayPredateRestart reports whether a reply could be the answer to a message from before this leader's last restart.
 //
 // A reply repeats the time at which its AppendEntries was sent. That tells the leader that the follower
 // still accepted it as leader at that time. But a clock can be set back across a restart. Say the

@@ -44,7 +44,7 @@ func (d *dir) Restores() (count uint64, firstStart bool) { return d.origin.Resto
 
 // Free returns roughly how many bytes can still be written.
 func (d *dir) Free() int64 {
-	if time.Since(d.asked) > 10*time.Millisecond { // cached, because asking the system for every batch of inputs costs 1 % of the CPU time
+	if time.Since(d.asked) > 10*time.Millisecond { // cache the answer: system calls on every iteration of the event loop would cost 1 % of the CPU time
 		d.asked = time.Now()
 		d.free = freeBytes(d.String())
 	}

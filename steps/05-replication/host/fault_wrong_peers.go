@@ -14,16 +14,19 @@ import (
 	"zeyrho/steps/support/place"
 )
 
-// Until step 07, only the flag -peers says which nodes vote. A leader that restarted without that flag would be
-// a majority of one. So a node persists the node IDs that the flag listed, though not their addresses.
+// Before step 07, only the flag -peers says which nodes vote. A leader that restarted without that flag would
+// think that it was the only voter, and would commit writes alone. To detect that, a node persists the node
+// IDs from the flag. It does not persist their addresses, which are allowed to change.
 
 // votersFile holds one line: the names of this node and its peers in numerical order, as in "n1 n2 n3".
 const votersFile = "voters"
 
-// KeepVoters returns an error if the flags list different voters from those that r's log was written
-// with. If there is no log yet, or no record of its voters, it records the voters that the flags list.
+// KeepVoters checks that the voters have not changed. It returns an error if the flags list different voters
+// from those recorded in votersFile. If r has no log yet, or the file is missing, KeepVoters instead records
+// the voters that the flags list.
 //
-// The check is skipped for a node that joins as a learner (the parameter joins), unless its disk says that it leads.
+// Pass true for joins if the node joins as a learner. The check is then skipped, unless the node's disk says
+// that the node is the leader.
 func (h *Host) KeepVoters(r *node.Replica, joins bool) error {
 	named := h.Flags.voters()
 	stored, err := os.ReadFile(filepath.Join(h.Flags.Dir, votersFile))

@@ -11,13 +11,13 @@ import (
 // default of 100, so that the garbage collector runs less often.
 const smallHeap = 8 << 20
 
-// paceGarbage sets how much garbage may pile up before the next collection, as a percentage of the live data (GOGC).
-// The parameter before is the percentage that it set last time. It schedules itself to run again after each collection.
+// paceGarbage sets GOGC: how much garbage may pile up before the next collection, as a percentage of the live data.
+// It schedules itself to run again after each collection. Its argument is the percentage that the previous run set.
 //
-// Go collects garbage when the heap has doubled. While a node has little data, that happens
-// hundreds of times a second, and a leader with many clients spends a quarter of its time on it. So
-// we let the heap grow fivefold until it holds 8 MiB of live data, which costs up to 30 MiB of
-// memory. Above that, Go's default applies.
+// By default, Go collects garbage when the heap has doubled. While a node has little data, that happens
+// hundreds of times a second, and a leader with many clients spends a quarter of its time collecting. So
+// while there is less than 8 MiB of live data, we let the heap grow fivefold between collections. That
+// costs up to 30 MiB of memory. With more live data, Go's default applies.
 //
 // debug.SetMemoryLimit would not do: a node with more data than the limit would do little but
 // collect.

@@ -12,11 +12,11 @@ import (
 // parent represents the process that started this node with -with-parent. That process can block the node's messages
 // to and from chosen peers, so that you can try a network partition on one machine.
 type parent struct {
-	cut atomic.Value // the parent's latest line of input: the nodes that this node is cut off from
+	cut atomic.Value // the names of the peers whose messages are blocked, from the latest line that the parent process sent
 }
 
-// follow reads lines from the parent process. Each line names the nodes that this node is cut off from, such
-// as "n2, n3". The end of the input means that the parent has exited; follow then calls the function end.
+// follow reads lines from the parent process. Each line names the peers whose messages are now blocked, such
+// as "n2, n3". When the input ends, the parent has exited, and follow calls end().
 func (p *parent) follow(input io.Reader, end func()) {
 	lines := bufio.NewScanner(input)
 	for lines.Scan() {

@@ -11,9 +11,10 @@ import (
 	"zeyrho/steps/support/dump"
 )
 
-// A failed copy of a backup can leave a file short or missing, or at its full size with zeros at the end. A node would
-// mistake that for a torn write after a crash, truncate the log, and go on without the last writes. But if the node
-// was stopped cleanly before the backup, the file "stopped" has the true sizes, and no write was torn.
+// If copying a backup fails, a file can be missing, too short, or full-sized with zeros at the end. A node would
+// mistake such damage for a torn write after a crash. It would truncate the log, and go on without the last writes.
+// The damage can be detected if the node was stopped cleanly before the backup was taken. Then no write can be
+// torn, and the file "stopped" lists the size that each file should have.
 
 // ErrIncomplete is wrapped by the error that Restore returns if a backup has a missing, short or damaged file.
 var ErrIncomplete = errors.New("the backup is incomplete")
@@ -72,7 +73,7 @@ func (b backup) findDefect() (string, error) {
 
 	epoch, err := node.LoadHardState(b.disk)
 	switch {
-	case !b.hasMark && b.stopped != nil: // every release that writes "stopped" also writes "origin"
+	case !b.hasMark && b.stopped != nil: // "origin" must have existed: every release that writes the file "stopped" also writes "origin"
 		return fmt.Sprintf("the file %q is missing", markFile), nil
 	case errors.Is(err, node.ErrDamagedEpoch):
 		return node.ErrDamagedEpoch.Error(), nil
@@ -80,14 +81,14 @@ func (b backup) findDefect() (string, error) {
 		return "", err
 	case epoch.Disk == 0:
 		return fmt.Sprintf("the file %q is missing", node.EpochFile), nil
-	case len(b.sizes) == 0: // the epoch file exists, and a node creates its journal first, so the journal was lost
+	case len(b.sizes) == 0: // a node creates its journal before the file "epoch", which exists, so the journal must have been lost
 		return "the journal is missing", nil
 	case !b.hasStartOfLog():
 		return "the snapshot, or the journal's first file, is missing", nil
 	case b.CleanStop && b.stopped == nil:
 		return fmt.Sprintf("the file %q is missing", stoppedFile), nil
 	case b.stopped == nil || b.isUnclean():
-		return "", nil // its node crashed or was running, so a torn write is to be expected
+		return "", nil // the backup was taken from a crashed or running node, so a torn write is no defect
 	}
 
 	bad, err := dump.BadFiles(b.disk)

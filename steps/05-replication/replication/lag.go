@@ -2,9 +2,9 @@ package replication
 
 // Every answer to a read says how far the node lags: by how many entries, and by how much time.
 
-// noteAge records when this node's state was last known to be up to date. That time advances only
-// while the node has applied all that the leader has committed. A follower then uses the time when it
-// last heard from its leader, and a leader the time when a quorum last confirmed its leadership.
+// noteAge records when this node's state was last known to be up to date. It updates that time only if the
+// node has applied every entry that the leader has committed. A follower records when it last heard from its
+// leader. A leader records when a quorum last confirmed its leadership.
 func (r *Replication) noteAge() {
 	if r.reading.ageSince == 0 {
 		r.reading.ageSince = r.Now // the node has just started, so measure the age from now
@@ -20,7 +20,8 @@ func (r *Replication) noteAge() {
 	}
 }
 
-// ReadResult describes the state that this node would answer a read from now.
+// ReadResult describes how fresh a read from this node would be right now: the last applied log position,
+// and the node's lag in entries and in time.
 func (r *Replication) ReadResult(err error) ReadResult {
 	return ReadResult{
 		At:     r.Log.At(r.LastApplied),

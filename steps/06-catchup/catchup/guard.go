@@ -17,8 +17,8 @@ type Guard struct {
 // NewGuard returns a guard around c.
 func NewGuard(c *Catchup) *Guard { return &Guard{Catchup: c} }
 
-// Tick implements node.Module. It frees disk space, defers a snapshot that doesn't fit, and starts
-// one early if it might not fit later.
+// Tick implements node.Module. It frees disk space, and defers the next snapshot if there is no room for it.
+// If there is room now but might be none later, Tick starts the snapshot early.
 func (g *Guard) Tick() {
 	g.abandonStaleTransfer()
 	g.compactIfShortOfSpace()
@@ -51,10 +51,12 @@ func (g *Guard) Handle(input any) {
 	}
 }
 
-// screenOffer reports whether an offer may be passed on to Catchup. It drops the offer in two cases. In the
-// first, the disk has no space for the snapshot. In the second, the offered snapshot is older than this node's
-// own, and its last entry is not in this node's log. That happens after the promotion of a node that lacked
-// committed entries. screenOffer then discards this node's log and snapshot, so that the next offer is accepted.
+// screenOffer reports whether a snapshot offer should be passed on to Catchup. It drops the offer in two cases:
+//
+//   - The disk has no space for the snapshot.
+//   - The offered snapshot is older than this node's own, and its last entry is not in this node's log. That
+//     happens if the new leader lacked committed entries when it was promoted. screenOffer then discards this
+//     node's log and snapshot, so that the next offer is accepted.
 func (g *Guard) screenOffer(from node.ID, o SnapshotOffer) bool {
 	wouldFetch := g.fromLeader(o) && !g.checking && !g.Replica.Log.Has(o.At)
 	switch {

@@ -8,23 +8,24 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// Report tells the control plane the state of a server. Reporting a term is a promise, like a vote: the server
-// accepts nothing more from earlier terms. The field Last is the end of its log, read after it entered that term.
+// Report tells the control plane the state of a server. By reporting a term, the server promises to accept nothing
+// more from earlier terms, as it would by voting. The field Last is the end of the server's log, which the server
+// reads after it has entered the reported term.
 type Report struct {
 	Term      node.Term // the latest term that the server has entered
 	Leads     bool      // whether the server leads Term
 	Followed  bool      // whether the server leads, and a quorum has replied to it within the last timeout
-	Over      bool      // whether Term names this server as leader, but it has stepped down or restarted since
+	Over      bool      // whether this server was made the leader of Term, but has since stepped down or restarted
 	Last      node.Position
-	LostIn    node.Term `json:",omitempty"` // the latest term in which the server may have acknowledged entries that it has since lost; 0 if none
+	LostIn    node.Term `json:",omitempty"` // 0, unless the server's disk may have lost acknowledged entries; then the latest term in which it may have acknowledged them
 	Disk      uint64
 	ClusterID string
 	Voters    []members.Voter // the voters, according to the server's log
-	Heard     time.Duration   // the plane's timestamp, echoed from the last Order that the server received
+	Heard     time.Duration   // a time on the control plane's clock: Order.Now of the last Order that the server received
 }
 
-// Order tells a server to enter a term, or to lead a term it has already entered. Only a server with
-// the disk ID in Disk obeys it: if the disk was replaced, the order may be based on data that is gone.
+// Order tells a server to enter a term, or to lead a term that it has already entered. The server obeys only if
+// its disk ID equals the field Disk. If its disk was replaced, the order may be based on data that is gone.
 type Order struct {
 	Disk uint64
 	Term node.Term

@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// roleChanges returns a function that describes each change of this node's role for the log: leader, follower or candidate.
+// roleChanges returns a function that produces a log message whenever this node becomes leader, follower or candidate.
 // A node that is cut off asks for pre-votes for the same term again and again; only the first attempt is reported.
 func roleChanges(n *store.Node) host05.ChangeReporter {
 	leaderOrFollower := host05.RoleChanges(n.Replica)
@@ -40,7 +40,8 @@ func roleChanges(n *store.Node) host05.ChangeReporter {
 	}
 }
 
-// planeChanges returns a function that describes each new term of the control plane for the log. The plane has no role to report.
+// planeChanges returns a function that produces a log message whenever the control plane persists a new term.
+// Unlike a server, the control plane has no role, such as leader or follower, to report.
 func planeChanges(n *node.Node) host05.ChangeReporter {
 	var term node.Term
 	return func() string {

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// smallBytes is the most bytes of URL and body that a batched request may have, and smallHeaderBytes
-	// the most bytes of header. So even a batch of maxRequests stays below maxBytes.
+	// A request is batched only if its URL and body together fit in smallBytes, and its headers fit in
+	// smallHeaderBytes. These limits keep even a batch of maxRequests requests below maxBytes.
 	smallBytes       = 1 << 10
 	smallHeaderBytes = 512
 	// usualHeadBytes is the buffer space reserved for a request's first line and headers. It is enough for most requests.
@@ -47,7 +47,7 @@ type Pipeline struct {
 	open   context.Context // cancelled by Close
 	close  context.CancelFunc
 	mu     sync.Mutex
-	queues map[string]chan call // one per method and server, so that a read never waits for a write's sync
+	queues map[string]chan call // one queue per HTTP method and server, so that a read is never batched with a write and delayed by its sync
 }
 
 // New returns a pipeline that has no connection yet.
@@ -82,9 +82,11 @@ type result struct {
 	err    error
 }
 
-// RoundTrip implements http.RoundTripper. For a batched request, GotConn is the only hook of an
-// httptrace.ClientTrace that can be relied on. It is called as soon as the request may have been sent,
-// which is when the request joins a batch, even if the server then turns out to be unreachable.
+// RoundTrip implements http.RoundTripper.
+//
+// For a batched request, the only httptrace.ClientTrace hook that can be relied on is GotConn. RoundTrip calls
+// that hook when the request joins a batch, because from then on the request may reach the server. So GotConn
+// is called even if the server later turns out to be unreachable.
 func (p *Pipeline) RoundTrip(r *http.Request) (*http.Response, error) {
 	if p.open.Err() != nil {
 		if r.Body != nil {
@@ -219,8 +221,8 @@ func (p *Pipeline) post(calls []call) (left []call, err error) {
 	return nil, nil
 }
 
-// readBody reads the body of a response. It allocates the exact size for a small body, for which
-// io.ReadAll would take 512 bytes.
+// readBody reads the body of a response. For a small body of known length, it allocates exactly that many
+// bytes. io.ReadAll would allocate at least 512.
 func readBody(answer *http.Response) ([]byte, error) {
 	if answer.ContentLength < 0 || answer.ContentLength > smallBytes {
 		return io.ReadAll(answer.Body)

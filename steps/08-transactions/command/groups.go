@@ -30,8 +30,10 @@ type groupFlags struct {
 
 	serves bool // whether this process is a server, not a shell
 
-	forceCopy bool      // the flag -force-copy: start even on a backup of a node that was not stopped cleanly
-	restored  disk.Disk // the node's disk if its log may have lost entries, which the marker file restoredFile records; otherwise nil
+	forceCopy bool // the flag -force-copy: start even on a backup of a node that was not stopped cleanly
+	// restored is the node's disk if the node may have lost log entries, as after a restore from a backup.
+	// That disk then holds the marker file restoredFile. Otherwise restored is nil.
+	restored disk.Disk
 }
 
 func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {
@@ -64,8 +66,9 @@ func (g *groupFlags) urls() (urls []string) {
 	return urls
 }
 
-// configureCluster sets up the local cluster that the shell starts for -group. The cluster gets the ports
-// from the shard map, a directory of its own, and the key prefix for the shell's verb "load".
+// configureCluster sets up the local cluster that the shell starts for -group. It gives the cluster a directory
+// of its own. From the shard map it takes the nodes' ports, and the prefix of the keys that the shell command
+// "load" writes.
 func (g *groupFlags) configureCluster(c *lab.Config) error {
 	self, err := g.readShardMap()
 	if err != nil {
@@ -120,8 +123,8 @@ func (g *groupFlags) open(c failover.Config, env node.Env, d disk.Disk) (*failov
 
 // checkName returns an error if n has the data of a different group from the one that -group names.
 //
-// Starting a group's node without -group is allowed, because it does no harm. The node cannot reach the
-// other groups, but its log still says which keys it serves, and it refuses a scan that goes beyond them.
+// A node of a group can be started without -group, because that does no harm. The node then cannot reach the
+// other groups. But its log still says which keys it serves, and the node refuses a scan beyond those keys.
 func (g *groupFlags) checkName(n *failover.Node) error {
 	if g.self == "" {
 		return nil

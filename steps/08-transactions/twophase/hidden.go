@@ -44,7 +44,7 @@ func Scan(t Tree, r kv.Range) kv.Page {
 		return kv.Page{Items: page.Items[:i]}
 	}
 
-	if page.More { // the remaining keys may all be hidden, so look at the next one
+	if page.More { // check that the next key is a client's: if only internal keys remain, this is the client's last page
 		last := page.Items[len(page.Items)-1]
 		next := t.Scan(kv.Range{Prefix: r.Prefix, After: last.Key, Limit: 1})
 		page.More = !isHidden(next.Items[0])

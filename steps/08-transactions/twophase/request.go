@@ -5,16 +5,16 @@ import "zeyrho/steps/08-transactions/mvcc"
 // Request is what the coordinator of a transaction asks of one group, with POST /part.
 //
 // Each group gets only its part of the transaction: the conditions and writes for its own keys. One group, the
-// primary, does not prepare. When all the others have, it is asked to commit its part, and that entry in its
-// log decides the whole transaction.
+// primary, skips the prepare. Once all the other groups have prepared, the coordinator asks the primary to commit
+// its part. That entry in the primary's log decides the whole transaction.
 type Request struct {
 	ID      string    `json:"id"` // names the transaction in all groups; never reused
 	Do      Action    `json:"do"`
 	Primary string    `json:"primary,omitempty"` // the name of the group whose commit decides the whole transaction; set only in a prepare
 	Txn     *mvcc.Txn `json:"txn,omitempty"`     // the conditions and writes for this group's keys; set only in a prepare, a hold or the primary's commit
 
-	// Numbered is set if the request came with an Idempotency-Key. The session table then recognises its
-	// duplicates forever, so no transaction record has to be kept for that purpose.
+	// Numbered is set if the request came with an Idempotency-Key header. The session table then always
+	// recognises a duplicate of the request, so no transaction record has to be kept to detect duplicates.
 	Numbered bool `json:"-"`
 }
 

@@ -20,7 +20,7 @@ var (
 	space        = []byte(" ")
 )
 
-// Record encodes req for the log. The request must be valid, as one from Parse is.
+// Record encodes req for the log. The request must be valid. Every request that Parse returns is valid.
 func (req Request) Record() []byte {
 	b := fmt.Appendf(nil, "%s%s %d:%s %d:%s", entryPrefix, req.Do, len(req.ID), req.ID, len(req.Primary), req.Primary)
 	if req.Numbered {

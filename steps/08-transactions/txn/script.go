@@ -15,8 +15,10 @@ import (
 var _ shell.Transactional = (*ShellSession)(nil)
 
 // LineFailed implements shell.Transactional: the shell calls it when a line of a script fails. It marks the open
-// transaction as failed, so that commands are rejected until commit or abort. A "begin" that fails or is misspelt also counts
-// as a failed transaction. Otherwise the writes after that line would be applied one by one, outside any transaction.
+// transaction as failed, so that commands are rejected until commit or abort.
+//
+// If the failed line was "begin", or a misspelling of it, no transaction is open. LineFailed then acts as if one
+// had begun and failed. Otherwise the writes after that line would be applied one by one, outside any transaction.
 func (s *ShellSession) LineFailed(number int, text string, err error) {
 	if s.failedLine > 0 || errors.Is(err, errCommitAgain) {
 		return

@@ -8,7 +8,8 @@ import (
 	"os"
 )
 
-// Command is a subcommand, such as "restore". If the first argument is its name, it runs instead of the server.
+// Command is a subcommand, such as "restore". If the program's first argument is the command's name, the program
+// runs the command instead of the server.
 type Command struct {
 	Usage string // the help text, before the flags
 	Flags func(*flag.FlagSet)

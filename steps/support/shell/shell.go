@@ -1,10 +1,10 @@
 // Package shell implements the interactive shell of all steps.
 //
-// It reads one request from each line, and prints the answer. A person at a terminal gets a
-// prompt, line editing, a history and some colour. A program on a pipe gets the bare
-// answers. Each is sent as soon as it is known, so the program can wait for it before
-// asking again. The requests and answers are the same for both. A person who feeds the
-// shell a file sees each of its lines above the answer.
+// The shell reads one request from each line, and prints the answer. A person at a terminal gets
+// a prompt, line editing, a history and some colour. A program on a pipe gets only the answers.
+// Each answer is written as soon as it is known, so the program can wait for one answer before it
+// sends the next request. The requests and answers are the same in both cases. If the input is a
+// file and the output is a terminal, the shell prints each input line above its answer.
 //
 // Every step uses this shell, with its own kv.Store and its own extra commands (verbs).
 package shell
@@ -47,8 +47,8 @@ type Shell struct {
 // failed, but a script just goes on, and would commit half a transaction. So the shell tells such a
 // store about each line of a script that fails.
 type Transactional interface {
-	// LineFailed is called for each line from a pipe that gets an error, or whose condition does
-	// not hold. Lines count from 1, and text is empty if the line could not be read.
+	// LineFailed is called when a line from a pipe gets an error, or is a conditional write whose condition
+	// fails. The arguments are the line's number (from 1), its text ("" if it could not be read) and the error.
 	LineFailed(number int, text string, err error)
 	// Unfinished returns an error if a transaction is open, and would be lost if the shell ended now.
 	Unfinished() error
@@ -143,8 +143,8 @@ type session struct {
 
 func plain(_ color.Attribute, text string) string { return text }
 
-// loop runs each line from src as a command. It returns nil when the lines run out or ctx is done, errExit
-// after the command exit or quit, and otherwise the error from reading src or writing s.out.
+// loop runs each line from src as a command. It returns nil when the input ends or ctx is done. It returns
+// errExit if the command was exit or quit. Any other error comes from reading src or writing s.out.
 func (s *session) loop(ctx context.Context, src source) error {
 	for {
 		line, err := nextLine(ctx, src)
@@ -263,9 +263,9 @@ type pipe struct {
 	wide  bool // the input is UTF-16
 }
 
-// detectEncoding puts a decoder in front of the input if its first byte may begin a byte order mark.
-// Other input bypasses the decoder, which blocks until it has three bytes: a shorter first line would
-// get no answer.
+// detectEncoding puts a decoder in front of the input if the first byte could begin a byte order mark.
+// Any other input bypasses the decoder, because the decoder blocks until it has read three bytes. With
+// the decoder, a first line shorter than that would get no answer.
 func (p *pipe) detectEncoding() {
 	p.begun = true
 	first, err := p.r.Peek(1)

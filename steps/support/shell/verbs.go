@@ -17,8 +17,8 @@ type Verb struct {
 	Name  string // the command's name, as the user types it
 	Usage string // its arguments, such as "KEY [if VERSION]"
 	Help  string // a one-line summary, optionally followed by lines of detail
-	// Run carries out the verb and writes the answer to out, in whole lines. The shell
-	// reports any error, and appends the usage to a UsageError.
+	// Run carries out the verb and writes the answer to out, in whole lines. If Run returns an error,
+	// the shell prints it. If that error is a UsageError, the shell also prints the verb's usage.
 	Run func(ctx context.Context, args []Word, out io.Writer) error
 }
 
@@ -82,8 +82,9 @@ func isForTerminal(name string) bool {
 	return name == "make" || name == "go" || name == "curl" || strings.HasSuffix(name, "zeyrho") || setsVariable
 }
 
-// explainQuoting returns the error to print for a line that could not be split into words: normally err. But a
-// line meant for bash or zsh may follow their quoting rules, so it gets the more helpful error "unknown command".
+// explainQuoting chooses the error to print for a line that could not be split into words. Normally that is err.
+// But if the line looks like a command for bash or zsh, which have different quoting rules, a quoting error would
+// mislead. Such a line gets the error "unknown command" instead.
 func (s *session) explainQuoting(line string, err error) error {
 	name := strings.FieldsFunc(line, isBlank)[0]
 	if _, unknown := s.verb(name); unknown != nil && isForTerminal(name) {

@@ -13,8 +13,8 @@ import (
 	"zeyrho/steps/07-failover/reads"
 )
 
-// Wrap returns a transport that turns a request's Envelope into headers, and the response's headers back into
-// the Envelope. It passes a request without an Envelope through.
+// Wrap returns a transport that sends the Envelope in a request's context as HTTP headers, and updates that
+// Envelope from the response's headers. A request without an Envelope is sent unchanged.
 func Wrap(t http.RoundTripper) http.RoundTripper { return transport{t} }
 
 type transport struct{ http.RoundTripper }

@@ -41,8 +41,9 @@ func (b *Book) Nodes(group string) []string {
 	return b.known()[group]
 }
 
-// States polls the nodes, and returns the sharding state that each group reports. A follower's report is used only if its
-// leader has not answered: a lagging follower may still report the ID of a store that its group no longer belongs to.
+// States polls the nodes, and returns the sharding state that each group reports. It uses a follower's report only if
+// the group's leader has not answered. A follower may lag, and then its report can be out of date: it may even carry
+// the store ID from before its group joined the current store.
 func (b *Book) States(ctx context.Context) []rebalance.State {
 	b.refresh(ctx)
 	b.mu.Lock()
@@ -50,7 +51,8 @@ func (b *Book) States(ctx context.Context) []rebalance.State {
 	return b.states
 }
 
-// Living polls the nodes, and returns the address of a node of the group that answered, or "" if none did.
+// Living polls the nodes, and returns the address of a live node in the given group. It returns "" if no node
+// of that group answered.
 func (b *Book) Living(ctx context.Context, group string) string {
 	b.refresh(ctx)
 	b.mu.Lock()
@@ -80,7 +82,7 @@ func (b *Book) poll(ctx context.Context) {
 
 	leaderless := b.known()
 	nodes := slices.Concat(slices.Collect(maps.Values(leaderless))...)
-	delete(leaderless, "") // the name "" holds the seed nodes (see Enter), which are not a group, so don't wait for their leader
+	delete(leaderless, "") // don't wait for a leader of "": that entry is not a group, but the seed nodes, whose group is unknown (see Enter)
 	asker := b.introduction()
 	answers := make(chan report, len(nodes))
 	for _, at := range nodes {
@@ -95,7 +97,7 @@ func (b *Book) poll(ctx context.Context) {
 			delete(leaderless, r.Group)
 		}
 	}
-	if ctx.Err() == nil { // after a cancellation, a missing answer does not mean that the node is down, so ignore such a poll
+	if ctx.Err() == nil { // ignore a cancelled poll: a node that has not answered it may still be running
 		b.lastPoll = time.Now()
 		b.learn(reports)
 		b.learnStore(reports)
@@ -127,7 +129,7 @@ func (b *Book) askNode(ctx context.Context, address, asker string) report {
 // Dialer makes connections, as net.Dialer's DialContext does.
 type Dialer = func(ctx context.Context, network, address string) (net.Conn, error)
 
-// UseDialer makes b connect with dial. It must be called before b has made a connection.
+// UseDialer sets the function with which b opens connections. It must be called before b has made a connection.
 func (b *Book) UseDialer(dial Dialer) {
 	b.connect = dial
 	b.direct = &http.Transport{DialContext: dial, IdleConnTimeout: 30 * time.Second}

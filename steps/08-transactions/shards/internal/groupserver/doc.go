@@ -1,10 +1,11 @@
-// Package groupserver wraps step 08's server for a node that belongs to a group, and handles the requests
-// whose keys are locked, moving or another group's.
+// Package groupserver wraps step 08's server for a node that belongs to a group. It handles requests for
+// keys that are locked, are being moved, or belong to another group.
 //
-// The state machine never waits: it applies such a request's entry as a no-op, and reports it as deferred. The
-// server then waits for the lock or the move, finishes the transaction or move itself if its client seems to
-// have died, and logs the request again. If the key belongs to another group, it redirects the client.
+// The state machine never waits. If a request's key is locked or being moved, the state machine applies the entry
+// as a no-op, and reports the request as deferred. The server then waits for the transaction or move that is in
+// the way. If the client that began it seems to have died, the server finishes it. Then the server appends the
+// request to the log again. If the key belongs to another group, the server redirects the client.
 //
-// Programs reach this package through partition.Serve, and so do its tests. The comments of packages
-// partition and coordinator list the routes.
+// Programs use this package through partition.Serve, and so do its tests. The HTTP routes are listed in the
+// documentation of packages partition and coordinator.
 package groupserver
