@@ -89,8 +89,8 @@ func Decode(b []byte) (kv.Command, error) {
 	return c, nil
 }
 
-// split returns the key and the value of an encoded command. It adds their lengths as 64-bit numbers,
-// so that the sum of two corrupt lengths cannot overflow and appear to match the length of b.
+// split returns the key and the value of an encoded command. It checks that their lengths add up to the
+// length of b. The sum uses 64 bits, so that two corrupt lengths cannot overflow and pass the check.
 func split(b []byte) (key, value []byte, err error) {
 	k := uint64(binary.LittleEndian.Uint32(b[11:]))
 	v := uint64(binary.LittleEndian.Uint32(b[15:]))

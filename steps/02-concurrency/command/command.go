@@ -86,8 +86,8 @@ func status(s *mapped.Store, args []shell.Word, out io.Writer) error {
 
 // markInUse keeps "make fresh-2" from deleting the store at path until the returned Closer is closed.
 //
-// The lock on the store's file cannot prevent the deletion, since a process holds it only during a
-// write. So all shells hold a shared lock on a second, empty file.
+// The lock on the store's file cannot prevent the deletion, since a process holds that lock only during
+// a write. So every shell holds a shared lock on a second, empty file for as long as the shell runs.
 func markInUse(path string) (io.Closer, error) {
 	f, err := os.OpenFile(path+".lock", os.O_RDONLY|os.O_CREATE, 0o600)
 	if err != nil {

@@ -107,8 +107,8 @@ func merge(pages []kv.Page, r kv.Range) kv.Page {
 	return truncate(all, r)
 }
 
-// truncate shortens the merged page p to the limits of one page. No key is skipped: a stripe leaves keys
-// out only after filling a whole page by itself, so the shortened page ends before those keys.
+// truncate shortens the merged page p to the limits of one page. The result has no gaps. A stripe omits keys only
+// if its earlier keys already fill a page, so the shortened page always ends before the first omitted key.
 func truncate(p kv.Page, r kv.Range) kv.Page {
 	size := 0
 	for i, it := range p.Items {

@@ -23,12 +23,12 @@ type conns struct {
 	limit   int
 	mu      sync.Mutex
 	members map[net.Conn]*list.Element
-	line    *list.List // a *member for each connection, the one that has waited longest first
+	line    *list.List // one *member for each connection, sorted so that the longest-waiting connection is first
 }
 
 type member struct {
 	conn    net.Conn
-	serving int  // how many of its requests the store is working on; Config.Wrap can split one into several
+	serving int  // how many of this connection's requests the store is working on; can exceed 1, since middleware can split a request
 	quiet   bool // whether the connection is idle, or has sent only part of a request's header
 }
 
@@ -58,8 +58,8 @@ func (cs *conns) serving(c net.Conn) { cs.note(c, func(m *member) { m.serving++ 
 // the server is waiting for the client to read the response, so c may be closed to make room.
 func (cs *conns) served(c net.Conn) { cs.note(c, func(m *member) { m.serving-- }) }
 
-// note calls the function change on the state of c, unless c is closed. It also moves c to the back of
-// cs.line, which makes it the last candidate to be closed.
+// note applies the given function to the state of connection c, and moves c to the back of cs.line, so that c
+// is the last to be closed to make room. It does nothing if c is already closed.
 func (cs *conns) note(c net.Conn, change func(*member)) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -79,8 +79,8 @@ func (cs *conns) admit(c net.Conn) {
 	cs.members[c] = cs.line.PushBack(&member{conn: c, quiet: true})
 }
 
-// closeOldest closes the connection that has waited longest for its client. There always is one,
-// because the limit on requests in flight is below the limit on connections.
+// closeOldest closes the connection that has waited longest for its client. It skips connections that have a
+// request in the store. It always finds one to close, because Config.InFlight is less than Config.Connections.
 func (cs *conns) closeOldest() {
 	for at := cs.line.Front(); at != nil; at = at.Next() {
 		if m := at.Value.(*member); m.serving == 0 {

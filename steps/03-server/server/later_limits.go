@@ -6,8 +6,9 @@ import (
 	"slices"
 )
 
-// This file lets later steps acquire and release the semaphores of limits.go. Step 07 has a handler that turns one request
-// into several, and in step 08 requests wait for each other inside the store.
+// This file lets later steps acquire and release the semaphores of limits.go. Step 07 must acquire extra slots, because
+// one of its handlers turns one request into several. Step 08 must release slots early, because its requests can wait
+// for each other inside the store.
 
 // MaxHeader is the most bytes that the first line and the headers of a request may take.
 const MaxHeader = 12 << 10
@@ -15,7 +16,7 @@ const MaxHeader = 12 << 10
 // serverKey is the key under which the context of a request holds its Server.
 type serverKey struct{}
 
-// baseContext is net/http's BaseContext hook.
+// baseContext is net/http's BaseContext hook. It stores the Server in the context of every request.
 func (s *Server) baseContext(net.Listener) context.Context {
 	return context.WithValue(context.Background(), serverKey{}, s)
 }
@@ -49,9 +50,9 @@ func roomIn(ctx context.Context, size int, slots func(*Server) chan struct{}) (l
 // order in which the request acquired them.
 type slotsKey struct{}
 
-// ReleaseSlotsWhile calls the function wait with the request's semaphore slots released, so that the
-// request does not count towards the server's limits. It reacquires the slots afterwards.
-// The store must itself limit how many requests wait, and should hold nothing large for them.
+// ReleaseSlotsWhile releases the request's semaphore slots, calls the given function, and then reacquires
+// the slots. While the function runs, the request does not count towards the server's limits. So the store
+// must set its own limit on waiting requests, and should not keep much memory for any of them.
 //
 // In step 08, a request may wait for a key that a transaction has locked. If such
 // requests held every slot, the commit that frees the key would be refused.

@@ -16,7 +16,7 @@ func inMemory(path string) bool {
 	if err := unix.Statfs(path, &s); err != nil {
 		return false
 	}
-	switch uint32(s.Type) { // convert, because the type of s.Type differs between processors
+	switch uint32(s.Type) { // the type of s.Type depends on the processor architecture, so convert it
 	case unix.TMPFS_MAGIC, unix.RAMFS_MAGIC:
 		return true
 	case unix.OVERLAYFS_SUPER_MAGIC:
@@ -25,8 +25,9 @@ func inMemory(path string) bool {
 	return false
 }
 
-// lacksExtentMap reports whether the file system at path cannot say where a file's blocks are on the disk (the FIEMAP
-// ioctl). That suggests an overlay on tmpfs. ZFS lacks FIEMAP too, so inMemory also checks for ZFS's larger blocks.
+// lacksExtentMap reports whether the file system at path lacks the FIEMAP ioctl, which tells where a file's blocks
+// are on the disk. An overlay without FIEMAP is probably on tmpfs, but could also be on ZFS. inMemory tells the two
+// apart by their block size: on tmpfs a block is one page, and on ZFS it is larger.
 func lacksExtentMap(path string) bool {
 	f, err := os.OpenFile(path, os.O_RDWR|unix.O_TMPFILE, 0o600) // an unnamed temporary file, to try the ioctl on
 	if err != nil {
@@ -38,8 +39,9 @@ func lacksExtentMap(path string) bool {
 	return err == unix.EOPNOTSUPP
 }
 
-// dropCachedPages makes Linux drop a file's clean pages from the page cache. Rewrite needs that on
-// ext4. After a failed write, a cached page is still mapped to its disk block, but that block is still
-// flagged as unwritten. Writing the same page again would not clear the flag, and after a power failure the
-// block would read as zeros.
+// dropCachedPages makes Linux drop a file's clean pages from the page cache.
+//
+// Rewrite needs this on ext4. After a failed write, ext4 still flags the disk block as unwritten, although the
+// cached page is already mapped to that block. Writing the same cached page again would not clear the flag. After
+// a power failure, the block would then read as zeros.
 func dropCachedPages(file uintptr) { unix.Fadvise(int(file), 0, 0, unix.FADV_DONTNEED) }

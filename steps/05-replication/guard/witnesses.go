@@ -8,54 +8,60 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// A node fences an old leader, that is, rejects its messages from then on, by persisting a later term. A new or
-// restored disk has lost that term. Say n2 and n3 have moved to a later term than the old leader n1, and n2 is
-// wiped. If n1 has not heard of its successor, n2 would accept n1 as leader again, and the two would be a quorum.
+// A node fences an old leader by persisting a later term: from then on, the node rejects that leader's messages.
+// But a node with a new or restored disk has forgotten the later term. Say n2 and n3 have moved to a later term
+// than the old leader n1, and then n2's disk is wiped. If n1 has not heard of its successor, n2 would accept n1 as
+// leader again, and n1 and n2 would be a quorum.
 //
-// The later term is stored on a majority. So a leader ignores a new disk until that disk has enough witnesses. A
-// witness is a voter that has not lost its term, and that has answered this leader since the new disk appeared; the
-// leader is one too. If half of the voters are witnesses, one of them would know of any term that fences this leader.
+// So a leader ignores a new disk until enough other voters have confirmed that the leader has not been replaced.
+// These voters are called witnesses. A witness still has its stored term, and has answered this leader since the
+// new disk appeared. The leader itself counts as a witness. Half of the voters are enough: a later term would have
+// been stored on a majority, so at least one witness would know of it.
 //
-// Until then the new disk counts towards no quorum. The leader also leaves that node's incarnation number out
-// of AppendHeader.Echo, so the node's log stays marked as incomplete (Torn: see noteProgress), and the
-// shell's command "promote longest" does not rely on that node to know the latest term.
+// Until there are enough witnesses, the new disk counts towards no quorum. The leader also does not echo the node's
+// incarnation number in AppendHeader.Echo. Without that echo, the node keeps its log marked as incomplete (Torn: see
+// noteProgress). The shell's command "promote longest" then does not rely on that node to know the latest term.
 
-// mayHaveForgottenFence reports whether this node may once have been in a later term than its disk says.
-// In step 07 a new disk does no harm: it is not a voter until a quorum has made it one.
+// mayHaveForgottenFence reports whether this node's disk is new or restored, so that the node might have forgotten
+// a later term. From step 07 on, it returns false for a new disk, because a new disk cannot vote until a quorum has
+// added it to the voters.
 func (g *Guard) mayHaveForgottenFence() bool {
 	return g.replica.Restored() || (g.replica.New && !g.logListsDisks())
 }
 
-// newcomer holds a leader's information about a voter whose disk is new or restored. Such a voter may once have
-// been in a later term than its disk says.
+// newcomer holds what a leader knows about a voter whose disk is new or restored. Such a voter might have
+// forgotten a later term, so the leader does not count its replies at first.
 type newcomer struct {
 	disk        uint64        // the ID of the voter's disk; 0 until the voter has answered
 	process     uint64        // an ID that changes whenever the voter restarts; needed because a restored disk may keep the previous disk's ID
-	since       time.Duration // when the leader began to wait for other voters to confirm its term; normally this voter's first reply after a restart
-	contact     time.Duration // when the latest message that it answered was sent
+	since       time.Duration // when the leader began to wait for other voters to confirm that it still leads; normally when this voter first replied after restarting
+	contact     time.Duration // when the leader sent the latest message that this voter has answered
 	isFirstDisk bool          // whether this is the voter's first disk in a new cluster: see expectFirstDisks
 	admitted    bool          // whether the leader now counts this voter's replies
 }
 
-// expectFirstDisks, called on the node that creates a cluster, lets each voter's first disk be a witness, that is, confirm
-// that no later term exists. Normally a new disk cannot be one, but in a new cluster every disk is new.
+// expectFirstDisks is called on the node that creates a cluster. It allows each voter's first disk to be a witness,
+// that is, to confirm that no later term exists. Normally a new disk cannot be a witness. But in a new cluster
+// every disk is new, so there would be no witnesses except the leader.
 //
-// That is safe because the first failover needs a majority of logs that are marked as complete, and a new log is
-// not marked so until this node counts its replies. So the first disk that this node hears from cannot have
-// forgotten a later term.
+// The exception is safe. A later term can only come from a failover, and a failover needs a majority of logs that are
+// marked as complete. A new log gets that mark only after this node has begun to count the voter's replies. So when
+// this node first hears from a voter, that voter cannot have forgotten a later term.
 func (g *Guard) expectFirstDisks() {
 	for _, f := range g.Replication.Followers {
 		g.role.newcomers[f.ID] = newcomer{isFirstDisk: true}
 	}
 }
 
-// awaitsWitnesses reports whether a reply must be ignored, because it comes from a new or restored
-// disk, and too few other voters (witnesses) have confirmed since then that this node still leads. It
-// also updates the leader's record of that disk.
+// awaitsWitnesses reports whether the leader must ignore a reply. A reply from a new or restored disk is ignored
+// until enough other voters (witnesses) have confirmed that this node still leads. awaitsWitnesses also updates
+// the leader's record of that disk.
 func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 	n := g.role.newcomers[from]
 	if a.Disk != n.disk && a.Sent < n.contact && a.Term <= g.replica.Term {
-		return !n.admitted // a delayed reply from the previous disk: ignore it, or leave that to isFromPreviousDisk once the new disk counts
+		// This is a delayed reply from the voter's previous disk. Ignore it while the new disk is waiting for
+		// witnesses. Once the new disk is admitted, isFromPreviousDisk detects such replies instead.
+		return !n.admitted
 	}
 	f := g.voter(from)
 	if f == nil || !a.Forgetful {
@@ -63,7 +69,8 @@ func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 		return false
 	}
 	if !g.isForThisTerm(a) {
-		return a.Term <= g.replica.Term // ignore the reply, unless it has a later term: the leader must learn of that even from a new disk
+		// Ignore the reply, unless it carries a later term. A leader must learn of a later term even from a new disk.
+		return a.Term <= g.replica.Term
 	}
 	if g.isFromPreviousDisk(from, a) {
 		return true
@@ -74,7 +81,9 @@ func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 		n = newcomer{disk: a.Disk, process: a.Process, since: g.replica.Now, isFirstDisk: isFirstDisk}
 	}
 	if !n.isFirstDisk && g.recordDisk(from, a.Disk) {
-		n.since = g.replica.Now // restart the wait, so that only voters that have received the record of the new disk count: see replaced.go
+		// The leader has just recorded the new disk, and a witness must have received that record: see replaced.go.
+		// So restart the wait. Answers to earlier messages no longer count.
+		n.since = g.replica.Now
 	}
 	n.contact = max(n.contact, a.Sent)
 	g.role.newcomers[from] = n
@@ -90,11 +99,12 @@ func (g *Guard) awaitsWitnesses(from node.ID, a reply) bool {
 	return true
 }
 
-// hasWitnesses reports whether the leader may count the given voter's new or restored disk towards a quorum. It may if at least
-// half of the voters are witnesses: they still have their stored term, and have answered this leader since that disk appeared.
+// hasWitnesses reports whether the leader can count the given voter's new or restored disk towards a quorum. That
+// is allowed once at least half of the voters are witnesses. A witness still has its stored term, and has answered
+// this leader since the new disk appeared.
 //
-// It also returns true if every voter has answered since the disk appeared, even if most of their disks
-// are new. Then no disk is left that knows of a later leader, or has one of that leader's writes.
+// It is also allowed once every voter has answered since the new disk appeared, even if most voters have new disks.
+// If there ever was a later leader, no remaining disk knows of it or has any of its writes, so waiting would not help.
 func (g *Guard) hasWitnesses(id node.ID) bool {
 	since := g.role.newcomers[id].since
 	voters, followed, witnesses := 1, 1, 1 // each count starts at 1, for the leader itself

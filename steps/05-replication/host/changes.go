@@ -6,7 +6,7 @@ import "zeyrho/steps/05-replication/node"
 // It is called after every batch of inputs that the node handles, so it must be quick when nothing has changed.
 type ChangeReporter func() string
 
-// AddReporter adds a ChangeReporter. The host logs each text that it returns, prefixed with the node's name.
+// AddReporter adds a ChangeReporter. The host logs each text that the reporter returns, prefixed with the node's name.
 func (h *Host) AddReporter(report ChangeReporter) { h.changes = append(h.changes, report) }
 
 // changeLogger is the node.Module that calls each ChangeReporter and logs its text. It runs last, and changes no state.
@@ -15,8 +15,8 @@ type changeLogger struct{ host *Host }
 // Handle implements node.Module.
 func (changeLogger) Handle(any) {}
 
-// Tick implements node.Module. Like a reply to a client, a log line is held back until the node has
-// synced its disk, so that it never reports a change that a crash could undo.
+// Tick implements node.Module. It queues each log line with the replies to clients, so the line is printed only after
+// the node has synced its disk. A line therefore never reports a change that a crash could undo.
 func (l changeLogger) Tick() {
 	n := l.host.Node
 	for _, report := range l.host.changes {

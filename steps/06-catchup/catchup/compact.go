@@ -15,15 +15,15 @@ func (c *Catchup) compact(previous uint64) {
 	c.Replica.Log.CutFront(index)
 }
 
-// CompactionIndex returns the index up to which the log may be truncated. last and previous are the
-// last included indexes of the new snapshot and of the one before it. matchIndexes has the last
-// entry of each live follower.
+// CompactionIndex returns the index up to which the log can be truncated. The first two arguments are the last
+// included indexes of the new snapshot and of the previous one. The third is how many entries to keep in any case.
+// matchIndexes holds the index of each live follower's last entry.
 //
 // Say last is 1000, previous is 600, and keep is 100. Then the result is 900. If n2 has only
 // got to 750, the result is 750, which saves sending it a snapshot. If n2 has only got to 200, the
 // result is 600: one slow node must not make the log grow for ever.
 func CompactionIndex(last, previous, keep uint64, matchIndexes []uint64) uint64 {
-	index := last - min(last, keep) // last - keep would wrap around below zero
+	index := last - min(last, keep) // subtract, but stop at 0: these numbers are unsigned
 	for _, match := range matchIndexes {
 		limit := max(match, previous)
 		index = min(index, limit)

@@ -26,8 +26,9 @@ func (m Chunk) Describe() string {
 	return fmt.Sprintf("in term %v: %d bytes of the snapshot up to %v, at offset %d", m.Term, len(m.Data), m.At, m.Offset)
 }
 
-// DescribeSnapshots compares the current Status with an earlier one, and describes the snapshot that
-// was made, fetched or has failed since then. Each result is "" if there was no such event.
+// DescribeSnapshots describes what has happened to snapshots since the given earlier Status. It returns one message
+// for each kind of event: a snapshot was made, a snapshot was fetched, or a snapshot failed. A message is "" if
+// there was no such event.
 func (c *Catchup) DescribeSnapshots(before Status) (made, fetched, failed string) {
 	at, size := c.Saved()
 	if c.Status.Written != before.Written {
@@ -42,8 +43,8 @@ func (c *Catchup) DescribeSnapshots(before Status) (made, fetched, failed string
 	return made, fetched, failed
 }
 
-// SilentFollowers returns the followers that have replied to this leader, but not recently. Compaction
-// keeps no entries for them.
+// SilentFollowers returns the followers that once replied to this leader, but have not replied recently. Log
+// compaction does not keep entries for these followers to catch up from.
 func (c *Catchup) SilentFollowers() (silent []node.ID) {
 	for _, f := range c.Replication.Followers {
 		if c.Replica.Leads && f.Contact() > 0 && !c.alive(f) {

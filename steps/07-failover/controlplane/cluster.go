@@ -7,35 +7,35 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// cluster is the plane's state for the servers whose logs share a cluster ID. Usually there is only one
-// cluster. But an operator may force a new cluster while the old one is in fact still alive. The plane
-// cannot know which cluster the operator wants, so it finds a leader for each, as elections would.
+// cluster holds the control plane's state for one cluster: the servers whose logs have the same cluster ID. Usually
+// there is only one. But an operator might use -force-new-cluster while the old cluster is still alive. The control
+// plane cannot know which cluster the operator wants, so it chooses a leader for each, as elections would.
 type cluster struct {
 	id   string
 	term node.Term // the cluster's current term; term.Leader() is the node that leads, or is about to
 
-	// replaceAt is when the plane will name a new leader. It is deferred for as long as the leader is
-	// healthy, or no server could take over.
+	// replaceAt is when the control plane will name a new leader. The time keeps being postponed while the current
+	// leader is healthy, and also while no other server could take over.
 	replaceAt time.Duration
 
 	ledAt  time.Duration // when the cluster last had a healthy leader; 0 if never
 	parent string        // the ID of the old cluster, if -force-new-cluster created this one; "" if none is known
 }
 
-// graceTimeouts delays the first leader of a cluster that -force-new-cluster has created: the old cluster
-// must have had no leader for this many timeouts.
+// graceTimeouts is a waiting period, as a multiple of Config.Timeout. A cluster created by -force-new-cluster gets its
+// first leader only after the old cluster has had no leader for this long.
 const graceTimeouts = 8
 
-// looksMistaken reports whether c probably comes from a mistaken use of -force-new-cluster: c has never had a
-// leader, and the old cluster had one recently. The plane gives c no leader for now, so that clients don't see
-// two diverging stores. Nothing else depends on this guess: the old cluster gets its leaders either way.
+// looksMistaken reports whether c was probably created by using -force-new-cluster in error: c has never had a
+// leader, and the old cluster had one recently. The control plane then gives c no leader for now, so that clients
+// don't see two diverging stores. A wrong guess only delays c. It never keeps the old cluster from getting a leader.
 func (p *Plane) looksMistaken(c *cluster) bool {
 	parent := p.findCluster(c.parent)
 	return c.ledAt == 0 && parent != nil && p.Env.Now()-parent.ledAt < graceTimeouts*p.config.Timeout
 }
 
-// noteCluster starts tracking the cluster with this ID, if it is new to the plane. An empty log has no
-// ID and belongs to no cluster.
+// noteCluster starts tracking the cluster with this ID, unless the control plane already tracks it. It ignores the
+// ID "", which comes from a server whose log is empty and which belongs to no cluster yet.
 func (p *Plane) noteCluster(id, parent string) {
 	if id != "" && p.findCluster(id) == nil {
 		p.clusters = append(p.clusters, &cluster{id: id, parent: parent, term: p.Term, replaceAt: p.Env.Now() + p.config.Timeout})

@@ -18,8 +18,8 @@ func Open(c Config, env node.Env, d disk.Disk) (*node.Node, error) {
 	return &node.Node{Replica: replica, Out: out, Modules: []node.Module{plane}}, nil
 }
 
-// Agents returns a function for store.Config.NewElector. With it, each server runs an Agent, which follows
-// the control plane's orders, instead of holding elections.
+// Agents returns a function for store.Config.NewElector. A server that is configured with this function holds no
+// elections. Instead it runs an Agent, which follows the control plane's orders.
 func Agents(c Config) func(*store.Node) store.Elector {
 	return func(n *store.Node) store.Elector { return NewAgent(n.Members, c, n.Lease.BoundUntil()) }
 }

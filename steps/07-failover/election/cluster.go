@@ -12,7 +12,7 @@ import (
 // Members lists the methods of members.Members that an election uses to find out which nodes are voters.
 type Members interface {
 	Voters() []members.Voter              // all voters, including this node if it is one
-	IsVoter(id node.ID, disk uint64) bool // whether that node is a voter, and still has the same disk
+	IsVoter(id node.ID, disk uint64) bool // whether the node with this ID is a voter, and the membership lists this disk for it
 	Majority(some []members.Voter) bool   // whether the given nodes include more than half of the voters
 	Alone() bool                          // whether there is at most one voter
 	MeantToVote(id node.ID) bool          // whether that node is a voter, or is about to be one
@@ -31,8 +31,9 @@ type candidacy struct {
 // isOpen reports whether this node has sent a request for votes or pre-votes, and is waiting for the replies.
 func (c candidacy) isOpen() bool { return c.request.Term != 0 }
 
-// expects reports whether reply is of the kind that this node is waiting for: a vote, or a pre-vote. The
-// reply must also answer a request sent from this node's current disk, not one from before the disk was wiped.
+// expects reports whether the reply matches this node's current request. Both must be for a vote, or both for a
+// pre-vote. They must also name the same disk ID for this node, which rules out a reply to a request that the node
+// sent before its disk was wiped.
 func (c candidacy) expects(reply RequestVoteReply) bool {
 	return reply.Request.PreVote == c.request.PreVote && reply.Request.Disk == c.request.Disk
 }
@@ -56,9 +57,9 @@ func (e *Election) broadcast(args raft.RequestVote) {
 	e.noticeOwnTornLog()
 }
 
-// isQuorum reports whether votes are enough to elect this node. They must come from a majority of the
-// voters. A voter whose disk was replaced doesn't count, and one that has lost the end of its log may not
-// count either: see fault.go.
+// isQuorum reports whether the given votes elect this node. They must come from a majority of the voters. A vote
+// from a replaced disk never counts. A vote from a node that has lost the end of its log counts only in some
+// cases: see fault.go.
 func (e *Election) isQuorum(votes map[node.ID]bool) bool {
 	var granted []members.Voter
 	for _, voter := range e.Members.Voters() {
@@ -76,14 +77,14 @@ func (c cluster) Broadcast(args raft.RequestVote) { c.broadcast(args) }
 
 func (c cluster) IsMajority(votes map[node.ID]bool) bool { return c.isQuorum(votes) }
 
-// NextCandidacy returns the term for which this node will next stand for election, and the time at which it
-// will start, unless it hears from a leader first.
+// NextCandidacy returns the term and the start time of this node's next attempt to be elected. The attempt
+// happens only if the node hears from no leader before then.
 func (e *Election) NextCandidacy() (node.Term, time.Duration) {
 	return e.Replica.Term.Next(e.Replica.Self), e.preVoteTime()
 }
 
-// CandidateTerm returns the term that this node would lead if its open request for votes or pre-votes
-// succeeded. It returns 0 if there is no such request, or if that term has a leader or is over.
+// CandidateTerm returns the term that this node is trying to win with its current request for votes or pre-votes.
+// It returns 0 if there is no such request, or if the term already has a leader, or if a later term has begun.
 func (e *Election) CandidateTerm() node.Term {
 	request, term := e.candidacy.request, e.Replica.Term
 	preCandidate := request.PreVote && request.Term > term.Number()

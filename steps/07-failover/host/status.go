@@ -12,7 +12,8 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// The texts of the field "leaderless" in GET /status. They say what the cluster needs to get a leader: by election, or from a control plane.
+// These are the values of the field "leaderless" in GET /status. Each says what the cluster needs in order to get a
+// leader. The first is for a cluster that holds elections, and the second for one that has a control plane.
 const (
 	withVotes = "a quorum (more than half of the voters) must be running and able to reach each other"
 	withPlane = "the control plane and a quorum (more than half of the voters) must be running and able to reach each other; with -mode any, one voter is enough"
@@ -24,8 +25,8 @@ func planeStatus(s host05.Status) {
 	s["leaderless"] = withPlane
 }
 
-// memberStatus returns a function that adds to GET /status the members, the alarm, and the roles that are
-// new in this step: pre-candidate, candidate and learner.
+// memberStatus returns a function that adds the fields "members" and "alarm" to GET /status. The function also
+// reports the roles that are new in this step: pre-candidate, candidate and learner.
 func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 	return func(s host05.Status) {
 		known := n.Members.All()
@@ -47,7 +48,7 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 		votes := n.Members.IsVoter(n.Self, n.Disk)
 		switch {
 		case n.Leads, len(known) == 0, votes && candidacy == 0: // keep the role that step 05 has reported
-		case votes && candidacy.Number() > n.Term.Number(): // the node has not entered the term that it asks for, so it is still in the pre-vote
+		case votes && candidacy.Number() > n.Term.Number(): // the node wants a later term than its current one, so it is still asking for pre-votes
 			s["role"] = "pre-candidate"
 			s["note"] = fmt.Sprintf("asking for pre-votes for term %d", candidacy.Number())
 		case votes:
@@ -60,8 +61,8 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 	}
 }
 
-// describeMembers lists the members that n knows of. A node becomes a voter as soon as the entry that adds it
-// is in the log, but the list shows it as one only once that entry is committed. Until then the leader could
+// describeMembers lists the members that n knows of. A node becomes a voter as soon as the membership entry is in
+// the log. But this list shows the node as a voter only once that entry is committed. Until then, the leader could
 // die with the only copy of the entry, and no other node would know of the new voter.
 func describeMembers(n *store.Node) []host05.Status {
 	return host06.DescribeMembers(n.Members.All(), n.Catchup.Snapshots.Members)

@@ -14,17 +14,18 @@ import (
 	"zeyrho/steps/support/program"
 )
 
-// restoredFile is the name of an empty marker file in a node's directory: "this node was restored from a backup".
-// Package origin reports a restore only at the first start, so the file keeps that fact across restarts. The file
-// is removed once the group's log records the restore, or the group's leader shows that no record is needed.
+// restoredFile is the name of an empty marker file in a node's directory. The file means "this node was restored
+// from a backup". Package origin reports a restore only at the first start, so the file is needed to remember the
+// restore after a restart. The file is removed once the restore is recorded in the group's log, or once the
+// group's leader shows that no such record is needed.
 const restoredFile = "restored"
 
 const forceCopyUsage = "with -group: start although -dir was copied while its node was running, or after a crash.\n" +
 	"The groups may then hold half a transaction"
 
-// checkBackup refuses to start from a backup of a group that was not stopped cleanly. Suppose group a is copied,
-// then alice in group a pays zoe in group b, and then group b is copied. Each copy is a valid log, but in the
-// backup alice still has the money, and zoe has it too.
+// checkBackup returns an error if the node's directory is a backup of a node that was not stopped cleanly. Backups
+// of running groups can disagree. Suppose group a is copied, then alice in group a pays zoe in group b, and then
+// group b is copied. Each copy is a valid log, but after a restore both alice and zoe have the money.
 func (g *groupFlags) checkBackup(h *host.Host) error {
 	if g.self == "" || g.forceCopy || !h.Origin.Unclean() {
 		return nil
@@ -42,9 +43,10 @@ func restoredHistory(o *origin.Origin) string {
 	return ""
 }
 
-// recordRestore creates the marker file restoredFile if the node's group may have lost log entries, and with them a
-// move of keys between groups. Entries may be lost after a restore from a backup, and also after an operator has
-// forced the group to continue with one node's log.
+// recordRestore creates the marker file restoredFile if the node's group might have lost log entries. The lost
+// entries could include a move of keys between groups, so the group must check with the others before it serves.
+// Entries can be lost in two ways: by a restore from a backup, or when an operator forces the group to continue
+// with one node's log.
 func (g *groupFlags) recordRestore(h *host.Host) error {
 	if g.node == nil { // this node runs the control plane, which stores no keys and so cannot miss a move
 		return nil

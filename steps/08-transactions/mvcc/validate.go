@@ -7,8 +7,8 @@ import (
 	"zeyrho/steps/08-transactions/internal/strict"
 )
 
-// Limits on a transaction. They keep it quick to apply, because a node can do nothing else in the meantime.
-// In addition, a transaction's JSON may have at most kv.MaxValue bytes.
+// Limits on a transaction. A node can do nothing else while it applies a transaction, so these limits keep that
+// time short. In addition, a transaction's JSON is limited to kv.MaxValue bytes.
 const (
 	MaxKeys    = 1_000 // keys in If, Put and Delete
 	MaxRanges  = 100   // entries in Ranges
@@ -53,7 +53,7 @@ func (t Txn) checkSize(writes []kv.Command) error {
 
 	scanned := 0
 	for _, r := range t.Ranges {
-		scanned += min(r.Count, MaxScanned+1) // so that the sum cannot overflow
+		scanned += min(r.Count, MaxScanned+1) // cap each count, so that the sum cannot overflow
 	}
 
 	switch {

@@ -15,7 +15,7 @@ type Entry struct {
 
 	request Request
 	unasked bool   // whether the server logged the request without first asking the transaction's primary group for the outcome: see MarkUnasked
-	oldJSON []byte // the request as it was logged, in JSON; set only if it must be replayed by an older release's rules
+	oldJSON []byte // the logged JSON of a request that an older release wrote, if replaying it needs that release's rules; otherwise nil
 }
 
 // DecodeEntry decodes a log entry. Its error wraps machine.ErrRecord.
@@ -50,11 +50,13 @@ var unaskedPrefix = []byte("unasked ")
 // MarkUnasked returns the log entry for an encoded request, marked to show that the server has not asked the
 // transaction's primary for the outcome.
 //
-// Before a server logs a commit, abort or forget that was sent by hand (without an Idempotency-Key), it checks
-// whether the transaction is prepared, and if so asks the primary. But a prepare may reach the log between
-// that check and the entry. So if the server found no prepare, and therefore did not ask, it marks the entry:
+// A person can send a commit, abort or forget by hand (without an Idempotency-Key), and might get it wrong. So
+// before the server logs such a request, it checks whether the transaction is prepared here. If it is, the server
+// asks the primary group for the outcome. If it is not, the server does not ask. But a prepare could still reach
+// the log between that check and this entry, so the server marks the entry:
 //
 //	unasked 2pc abort 2:T7 0:
 //
-// If the transaction is prepared when that entry is applied, the entry is deferred, and the server checks again.
+// If the transaction turns out to be prepared when a marked entry is applied, its request is not executed, and the
+// server repeats its check.
 func MarkUnasked(encoded []byte) []byte { return slices.Concat(unaskedPrefix, encoded) }

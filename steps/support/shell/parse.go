@@ -94,7 +94,8 @@ func unseen(r rune) bool {
 
 var errOpenQuote = errors.New("missing closing quote")
 
-// quotedWord returns the quoted word that begins at line[at], without its quotes, and where it ends.
+// quotedWord parses the quoted word that begins at line[at]. It returns the word without its quotes, and the
+// index just after the closing quote.
 func quotedWord(line string, at int) (Word, int, error) {
 	quoted, err := strconv.QuotedPrefix(line[at:])
 	if err != nil {

@@ -39,8 +39,8 @@ func fromFileToTerminal(in, out any) bool {
 // runInteractive reads and runs commands on a terminal, until the user quits.
 //
 // ctrl-C abandons the line being typed or the running command, but never ends the shell.
-// The terminal sends it as a character in the first case and as SIGINT in the second. A
-// SIGINT between two commands has no effect.
+// While a line is being typed, ctrl-C arrives as a character. While a command runs, it arrives
+// as SIGINT. A SIGINT between two commands has no effect.
 func (s *session) runInteractive(ctx context.Context, greeting string) {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
@@ -57,7 +57,7 @@ func (s *session) runInteractive(ctx context.Context, greeting string) {
 	t := newTerminal(s.prompt, s.complete)
 	defer t.close()
 	if err := s.loop(ctx, t); err != errExit {
-		fmt.Println() // the cursor is still on the line of the prompt
+		fmt.Println() // end the prompt's line, because the cursor is still on it
 	}
 }
 
@@ -83,8 +83,8 @@ func interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
 	}
 }
 
-// complete returns the completions of a line when somebody presses tab. Only verbs are completed.
-// Later in the line, a tab was probably pasted, so it becomes a space or, inside quotes, \t.
+// complete returns the completions of a line when the user presses tab. Only command names are completed.
+// A tab after the command name was probably pasted, so complete turns it into a space or, inside quotes, \t.
 func (s *session) complete(line string) (lines []string) {
 	switch _, err := words(line); {
 	case errors.Is(err, errOpenQuote):
@@ -106,9 +106,9 @@ func (s *session) complete(line string) (lines []string) {
 
 // terminal reads the lines that a user types, with line editing.
 //
-// Its command history is kept in one file, shared by the shells of all steps. File errors are
-// ignored, since they only cost some history. If several shells are open, the last to exit
-// wins.
+// The command history is kept in one file, shared by the shells of all steps. Errors in reading or
+// writing that file are ignored, since at worst some history is lost. If several shells are open,
+// the last one to exit overwrites the history of the others.
 type terminal struct {
 	liner   *liner.State
 	prompt  func() string

@@ -8,8 +8,9 @@
 //	commit T1 at a put alice 90              the commit point
 //	commit T1 at b
 //
-// Groups trust a coordinator, so its mistakes can commit only part of a transaction. The shell therefore remembers
-// the groups' answers, and refuses a request that a coordinator must not send. It never sends the request "forget".
+// Groups trust the coordinator, so a mistake by the user could commit only part of a transaction. To prevent that,
+// the shell remembers the groups' answers, and refuses any request that a correct coordinator would not send.
+// The shell never sends the protocol's clean-up request, "forget".
 package manual
 
 import (
@@ -52,8 +53,8 @@ With "put zoe 110 if 7", the vote is yes only if zoe is at version 7.`
 	helpEnd = "\nWith a NAME, send one request of a two-phase commit instead: see \"help prepare\"."
 )
 
-// Extend returns the shell commands of the given session, plus "prepare". It extends "commit" and "abort" so that
-// they also accept the name of a manual transaction.
+// Extend returns the shell commands of the given session, plus "prepare". In the result, "commit" and "abort" also
+// accept the name of a manual transaction: one that the user coordinates by hand.
 func Extend(session *txn.ShellSession, groups Groups) []shell.Verb {
 	c := &coordinator{
 		groups:       groups,
@@ -115,21 +116,23 @@ func (c *coordinator) runNamed(ctx context.Context, send func(context.Context, r
 	return err
 }
 
-// missingKeys lists the keys that a transaction lacks because their prepare has failed, perhaps through a
-// typing mistake. If the transaction committed now, it might make only one half of a payment.
+// missingKeys lists the keys of a transaction whose prepare command failed, perhaps because of a typing mistake.
+// Committing without those keys could apply only one half of a payment.
 type missingKeys struct {
 	keys       []string // the keys that no group has voted on
 	unnamedKey bool     // whether the last prepare was so malformed that its key could not be parsed
 }
 
-// trackMissingKeys updates the transaction's missingKeys after a prepare command. It adds the command's key if the
-// group was not asked to vote on that key, and otherwise removes the key. It is called even if the prepare failed.
+// trackMissingKeys updates the transaction's missingKeys after every prepare command, whether or not the command
+// succeeded. If the prepare was sent to the group, its key is removed from the list. If it was never sent, its key
+// is added.
 func (c *coordinator) trackMissingKeys(args []shell.Word) {
 	if len(args) == 0 {
 		return
 	}
 	name := args[0].Text
-	r, _ := parse(args) // parse returns the key even if the rest of the line is invalid
+	// Ignore the error. If the line is valid up to "put KEY VALUE", r has the key even when the rest is invalid.
+	r, _ := parse(args)
 	if r.share == nil {
 		c.missingKeys[name] = missingKeys{keys: c.missingKeys[name].keys, unnamedKey: true}
 		return
@@ -141,11 +144,12 @@ func (c *coordinator) trackMissingKeys(args []shell.Word) {
 	if !wasAsked {
 		keys = append(keys, r.key)
 	}
-	c.missingKeys[name] = missingKeys{keys: keys} // clears unnamedKey, on the assumption that this prepare corrects the earlier, malformed one
+	// This also clears unnamedKey. If the previous prepare was malformed, we assume that this one is its correction.
+	c.missingKeys[name] = missingKeys{keys: keys}
 }
 
-// checkNoMissingKeys returns an error if the prepare of one of the transaction's keys has failed, so that r, the
-// commit at the primary, would commit only part of the transaction.
+// checkNoMissingKeys checks r, a commit request for the primary group. It returns an error if an earlier prepare
+// command for this transaction failed and left a key out. The commit would then apply only part of the transaction.
 func (c *coordinator) checkNoMissingKeys(r request) error {
 	left := c.missingKeys[r.name]
 	for _, key := range left.keys {

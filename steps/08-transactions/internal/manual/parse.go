@@ -23,8 +23,8 @@ type request struct {
 // words is the part of a command line that has not been parsed yet.
 type words []shell.Word
 
-// take removes a keyword and the n words after it, and returns those n words. It returns nil, and removes
-// nothing, if w does not begin with the keyword and n more words.
+// take consumes the keyword and the next n words from w, and returns those n words. If w does not begin with the
+// keyword, or has fewer than n words after it, take returns nil and leaves w unchanged.
 func (w *words) take(keyword string, n int) []shell.Word {
 	rest := *w
 	if len(rest) <= n || rest[0] != (shell.Word{Text: keyword}) {

@@ -1,8 +1,8 @@
 // Package unsent marks an error to show that the failed request was never sent to a server.
 //
-// Such a request is certain to have no effect. A request that was sent may have one: a duplicate of it may still
-// reach a server, even if the response was an error. An error counts as marked if it has the method Unsent.
-// Package client returns such errors, and so does the function Mark.
+// A request that was never sent certainly has no effect. A request that was sent can take effect even after an
+// error response, because a duplicate might still reach a server. An error counts as marked if it has the method
+// Unsent. Package client returns such errors, and so does the function Mark.
 package unsent
 
 import "errors"

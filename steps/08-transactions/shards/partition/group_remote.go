@@ -35,17 +35,17 @@ func (a *groupRemote) send[T any](ctx context.Context, request func(context.Cont
 	named, e := envelope.With(ctx, a.group.Name)
 	answer, err := request(named)
 
-	// Don't turn an unknown outcome into errMoved, which is retried: an earlier attempt may have been applied
-	// before the keys moved.
+	// Keep kv.ErrUnknown as it is: an earlier attempt might have been applied before the keys moved. Replacing the
+	// error with errMoved would make the caller retry, and the write could be applied twice.
 	if err != nil && e.Misdirected && !errors.Is(err, kv.ErrUnknown) {
 		err = a.refresh(ctx, err)
 	}
 	return answer, withWaiting(ctx, err, e.Waiting)
 }
 
-// refresh fetches the shard map from the group, which is always right about its own key range. It returns errMoved
-// if the client now has a newer shard map. Otherwise it returns the parameter cause, the error that prompted the
-// refresh.
+// refresh fetches the shard map from this group, because a group always knows its own key range. If the client's
+// shard map is now newer than the one that routed the request, refresh returns errMoved. Otherwise it returns its
+// last argument, the error that prompted the refresh.
 func (a *groupRemote) refresh(ctx context.Context, cause error) error {
 	report, err := a.client.fetch(ctx, a.group, envelope.PathShardMap)
 	if err != nil {

@@ -14,19 +14,22 @@ import (
 // lock, so clients need not know about two-phase commit.
 type Store = groupserver.Store
 
-// maxWaiters is how many requests may wait for locked or frozen keys; any more are refused. That bounds the
-// memory that they use, however long a transaction's primary is unreachable.
+// maxWaiters is the most requests that can wait at once for keys that are locked, or frozen for a move. Further
+// requests are refused. This bounds the memory used by waiting requests, even if a transaction's primary group
+// stays unreachable.
 var maxWaiters = 128
 
-// Serve lets a node take part in transactions with other groups. o must come from wire.Serve, and the node from
-// shards.Open. The parameter self is the name of the node's group, or "" if there is only one group.
+// Serve lets a node take part in transactions with other groups. The node must have been opened by shards.Open, and
+// o must be the result of wire.Serve. The last argument is the name of the node's group, or "" if there is only one group.
 func Serve(o program.Opened, all *Client, self string) program.Opened {
 	return groupserver.Serve(o, peers{all}, self, maxWaiters)
 }
 
-// MarkCopy tells a node that its directory was restored from a backup; o must come from Serve. If the node becomes
-// leader, its group serves no keys until it has heard from the other groups. The node calls the function unmark
-// once it may safely forget the restore. Until then, the caller must call MarkCopy at every start, before Book.Serve.
+// MarkCopy tells a node that its directory was restored from a backup; o must be the result of Serve. If the node
+// becomes leader, its group serves no keys until the group has heard from the other groups.
+//
+// The node calls the function unmark when it no longer needs to be told about the restore. Until then, the program
+// must call MarkCopy each time it starts, before it calls Book.Serve.
 func MarkCopy(o program.Opened, unmark func() error) { groupserver.MarkCopy(o, unmark) }
 
 // peers implements groupserver.Peers with a Client, so a node reaches the groups as any client does.

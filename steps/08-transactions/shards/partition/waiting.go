@@ -8,8 +8,8 @@ import (
 )
 
 // When a request fails while it is blocked by a lock, its error names the transaction that holds the lock: see
-// envelope.WaitingHeader. But if the request's outcome is unknown, package coordinator replaces that error with one of
-// its own, and the lock's description would be lost. So the description is also stored in the context, under waitingKey.
+// envelope.WaitingHeader. But if the request's outcome is unknown, package coordinator discards that error and returns
+// a new one. So that the user still learns about the lock, its description is also saved in the context, under waitingKey.
 
 type waitingKey struct{}
 
@@ -22,8 +22,8 @@ func explainBlocked[T any](ctx context.Context, coordinate func(context.Context)
 	return result, withWaiting(ctx, err, why)
 }
 
-// withWaiting appends the description of a blocking lock (the parameter why) to err, unless err already contains
-// it. It also passes the description to an enclosing call of explainBlocked, if there is one.
+// withWaiting returns err with the last argument appended. That argument describes the lock that blocked the request,
+// and is not appended twice. If ctx comes from explainBlocked, withWaiting also saves the description there.
 func withWaiting(ctx context.Context, err error, why string) error {
 	if err == nil || why == "" {
 		return err

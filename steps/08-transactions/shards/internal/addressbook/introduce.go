@@ -6,17 +6,18 @@ import (
 	"net/url"
 )
 
-// Polling reaches only the groups that the book knows of. Suppose group a gives keys to a new group c, and is
-// then restored from an older backup. It has never heard of c, so it would never learn of the move. Or a's
-// addresses for c may date from before c replaced its nodes. So a node that polls also introduces itself: it
-// sends its group's name and addresses.
+// A node can poll only the groups whose addresses are in its address book, and that is not always enough. Suppose
+// group a gives keys to a new group c, and a is then restored from an older backup. Now a has never heard of c, so
+// a would never learn of the move. Or a knows of c, but c has since replaced all its nodes.
+//
+// So every poll also carries the sender's group name and addresses. When c polls a, a learns where c is.
 
 // askerHeader identifies the node that sends a poll: store=ID&group=NAME&at=HOST:PORT&at=...
 const askerHeader = "Asker"
 
-// setIntroduction sets the value of the HTTP header Asker, which gives this group's addresses to the nodes that
-// we poll. The header lists the members in this node's report (the parameter own), and then any other nodes of
-// its group that are in the book.
+// setIntroduction sets the value of the HTTP header Asker, which tells the nodes that we poll how to reach our group.
+// Its argument is this node's own answer to GET /addresses. The header lists the group's members from that answer
+// first, and then any other addresses that the address book has for the group.
 func (b *Book) setIntroduction(own report) {
 	at := addresses{}
 	at.add(own.Group, own.members()...)

@@ -14,10 +14,12 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Scan implements kv.Store. It returns only the part of the range that this group owns, and the response
-// header Share gives the group's key range. A shell that was started without -group does not read that header,
-// and a node that was started without -group does not send it. The client would then take a partial result for
-// the whole, so checkComplete refuses such scans.
+// Scan implements kv.Store. It returns only the keys that this group owns. The response header Share gives the
+// group's key range, so that the client can ask other groups for the rest.
+//
+// That fails if the shell or this node was started without -group: such a shell does not read the header, and
+// such a node does not send it. The client would mistake a partial result for a complete one, so checkComplete
+// refuses the scan.
 func (s *Store) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
@@ -30,7 +32,7 @@ func (s *Store) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 		found := twophase.Scan(v, r)
 		incomplete = s.checkComplete(ctx, state, r, found)
 		if incomplete != nil {
-			free(mvcc.Txn{}) // report that no keys are needed, so that the error is returned without waiting
+			free(mvcc.Txn{}) // tell readWhenFree that this scan needs no keys, so that it returns without waiting for locks
 		} else if free(twophase.Covered(r, found)) {
 			page = found
 			setShareHeader(ctx, state)
