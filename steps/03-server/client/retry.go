@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// retry repeats the function try while that returns a retryable error (of the type "again"), until the
-// attempts or the time run out. It pauses between tries with exponential backoff and jitter, so that
-// clients that fail together do not all come back at the same instant.
+// retry calls the function try, and calls it again after each retryable error (an error of the type "again"). It
+// gives up when the attempts or the time run out. It pauses between tries with exponential backoff and jitter, so
+// that clients that fail together do not all come back at the same instant.
 func (c *Client) retry(ctx context.Context, try func(context.Context) error) error {
 	ctx, cancel := withDeadline(ctx, allTries, c.config.Timeout)
 	defer cancel()

@@ -21,8 +21,11 @@ import (
 // errBusy is the 503 error for a request that finds no free slot in a semaphore.
 var errBusy = problemOf(kv.ErrOverloaded)
 
-// askStore runs f, which calls the store, unless too many requests are in flight. The parameter held
-// lists the semaphores in which the request already has a slot.
+// askStore runs f, a function that calls the store. If too many requests are in flight, it returns errBusy
+// instead.
+//
+// The parameter held lists any other semaphores in which the request already has a slot. askStore puts that list
+// into f's context, so that ReleaseSlotsWhile can release those slots too.
 func (s *Server) askStore(r *http.Request, f func(context.Context) error, held ...chan struct{}) error {
 	select {
 	case s.inflight <- struct{}{}:
@@ -44,13 +47,12 @@ var small = 64 << 10 // a body of up to this many bytes does not count towards t
 // which the caller releases by calling the returned function. There are Config.Transfers slots for
 // incoming bodies (s.bodies) and as many for outgoing ones (s.answers).
 //
-// If no slot is free, the request is refused. No transfer is aborted to make room: a busy
-// server that disconnects slow clients throws work away, and they only start again.
+// If no slot is free, the request is refused. The server never aborts a transfer to free a slot: that would waste
+// the work done so far, and the disconnected client would only start again.
 //
-// So clients that send slowly on purpose can keep others from sending large bodies, until
-// their requests time out. Likewise, clients that read slowly can keep others from getting
-// large answers and scans. Small bodies are not affected. Real systems demand a minimum
-// rate of every transfer.
+// As a result, clients that send slowly on purpose can keep others from sending large bodies, until the slow
+// requests time out. Likewise, clients that read slowly can keep others from getting large answers and scans.
+// Small bodies are not affected. Real systems prevent this by requiring a minimum transfer rate.
 func room(slots chan struct{}, size int) (leave func(), err error) {
 	if size <= small {
 		return func() {}, nil
@@ -63,9 +65,9 @@ func room(slots chan struct{}, size int) (leave func(), err error) {
 	}
 }
 
-// readBody reads and returns the body of r, and sets r.Body to http.NoBody. It refuses without reading
-// if the server is already too busy. (By the time the body has arrived, the server may have
-// become too busy after all; see askStore.)
+// readBody reads and returns the body of r, and sets r.Body to http.NoBody. If the server is already too busy,
+// readBody returns an error without reading the body. (askStore checks again later, because the server may become
+// too busy while the body is arriving.)
 func (s *Server) readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	if err := checkWhole(r.Header); err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 // Config configures an Engine. A zero field means the default.
 type Config struct {
 	Sessions    int    // how many sessions a new store remembers; default 10,000
-	Incarnation string // the prefix of all session names in a new store, which tells them from another store's; random by default
+	Incarnation string // in a new store, the prefix that makes its session names differ from any other store's; random by default
 	// Lazy makes Commit write without syncing, so the caller must call Sync. A power
 	// failure may lose writes that were acknowledged since the last Sync, newest first.
 	Lazy    bool

@@ -50,7 +50,7 @@ func (s *Store) Wrap(inner http.Handler) http.Handler {
 		reads := r.Method == http.MethodGet || r.Method == http.MethodHead
 		if reads && r.URL.RawQuery != "" {
 			r, err = s.parse(r, &x)
-		} else if r.Header.Get("Expect") != "" { // the client has not sent the body yet, so check that this node leads: an empty read fails on any other node
+		} else if r.Header.Get("Expect") != "" { // the client is waiting to send its body, so check that this node is the leader; View fails if it is not
 			err = s.View(r.Context(), func(*machine.Machine) {})
 		}
 		if err != nil {
@@ -71,7 +71,7 @@ func (s *Store) Wrap(inner http.Handler) http.Handler {
 func (s *Store) parse(r *http.Request, x *requestState) (*http.Request, error) {
 	q, err := url.ParseQuery(r.URL.RawQuery)
 	switch {
-	case err != nil: // refuse the request, because the unparsed part of the query may hold ?read= or &seen=
+	case err != nil: // the query is malformed; refuse it, or a read= or seen= in the malformed part would be silently ignored
 		return r, fmt.Errorf("%w query: %v; escape & as %%26, ; as %%3B and %% as %%25", kv.ErrInvalid, err)
 	case len(q["read"]) > 1 || len(q["seen"]) > 1:
 		return r, fmt.Errorf("%w query: duplicate parameter read or seen; send it once", kv.ErrInvalid)

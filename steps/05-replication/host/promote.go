@@ -11,8 +11,9 @@ import (
 // Promote returns the handler that makes this node the leader, by calling the function promote on the
 // node's loop. The handler answers with the new term.
 //
-// The request may name the term that POST /fence made this node enter, as in /promote?epoch=2.n3. If the node
-// has left that term, the request is refused: another node may have led since the operator compared the logs.
+// An operator first sends POST /fence, which moves the node to a new term, and then compares the nodes' logs. The
+// request to promote can name that term, as in /promote?epoch=2.n3. If the node is no longer in that term, the
+// request is refused: another node might have led since then, so the comparison would be out of date.
 func Promote(h *Host, promote func() error) Handler {
 	return func(r *http.Request) (any, error) {
 		answer := map[string]string{}
@@ -29,8 +30,8 @@ func Promote(h *Host, promote func() error) Handler {
 	}
 }
 
-// Fence returns the handler for POST /fence. The handler moves this node to the next term without making it leader, so
-// that it rejects every earlier leader from then on. It answers with the node's status.
+// Fence returns the handler for POST /fence. The handler moves this node to the next term without making it
+// leader. From then on the node rejects the leaders of all earlier terms. The response is the node's status.
 func Fence(h *Host, module *replication.Replication) Handler {
 	return func(r *http.Request) (any, error) {
 		answer := Status{}

@@ -24,7 +24,7 @@ flags:
 
 // restoreFlags are the flags of the command "restore".
 type restoreFlags struct {
-	token string // the value of -token, which ties together the parts of one restore on several machines; "" if not given
+	token string // the value of -token, or ""; when a cluster is restored on several machines, each uses the same token
 	force bool
 }
 

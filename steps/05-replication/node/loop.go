@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// Loop is the event loop that runs a node outside the simulation. It supplies the goroutine, the clock
-// and the input queue that the node lacks. Each iteration, called a turn, handles one batch of inputs
-// and syncs the disk. Whatever arrives during a sync becomes the next batch.
+// Loop is the event loop that runs a node in a real process, as opposed to a simulation. A Node has no goroutine,
+// clock or input queue of its own, so Loop supplies them. Each iteration, called a turn, handles one batch of
+// inputs and syncs the disk. Whatever arrives during a sync becomes the next batch.
 type Loop struct {
 	Room int           // how many bytes of requests may wait in the queue
 	Wait time.Duration // how long a request may wait in the queue
@@ -34,8 +34,8 @@ type arrival struct {
 	claimed atomic.Bool // set when the node takes the input or the client withdraws it
 }
 
-// claim reports whether the caller is the first to claim the input. The node claims an input to handle
-// it, and the client to withdraw it.
+// claim reports whether the caller is the first to claim the input. The node calls claim before it handles the
+// input, and a client calls claim to withdraw the input. Only one of them can succeed.
 func (a *arrival) claim() bool { return a.claimed.CompareAndSwap(false, true) }
 
 // gathering is the next batch of inputs, while Loop.gather collects it.
@@ -52,7 +52,7 @@ const (
 
 var turnBytes = 512 << 10 // roughly the most bytes of input in one batch, so that new messages don't wait long
 
-// NewLoop returns a loop that has no node yet. A Loop is an Env.
+// NewLoop returns a Loop, which is also the Env for a node. The node itself is passed to Run later.
 func NewLoop() *Loop {
 	return &Loop{
 		Room:  8 << 20,
@@ -63,9 +63,11 @@ func NewLoop() *Loop {
 	}
 }
 
-// Now implements Env. The clock starts at the wall-clock time rather than at zero. A reply repeats the
-// send time of the message that it answers, so the times from before and after a restart should not
-// overlap. After the start the clock is monotonic: setting the system's time does not move it.
+// Now implements Env. The clock is monotonic: setting the system's time does not move it.
+//
+// It starts at the wall-clock time, not at zero, so that a restarted node does not reuse earlier times. That
+// matters because a reply echoes the time at which the original message was sent. If times were reused, a reply to
+// a message from before the restart could look recent.
 func (l *Loop) Now() time.Duration {
 	return time.Duration(l.began.UnixNano()) + time.Since(l.began)
 }
@@ -115,9 +117,12 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 	return nil
 }
 
-// gather returns the next batch of inputs. Unless the parameter urgent is set, it waits for an input
-// or a tick. If the parameter busy is set, the leader cannot send more entries to its followers yet,
-// so a write alone does not end the wait.
+// gather returns the next batch of inputs. It normally waits for an input or a tick. If the parameter urgent is
+// true, it does not wait.
+//
+// The parameter busy is true if the leader cannot send more entries to its followers yet. A new write could not be
+// sent anyway, so gather then goes on collecting writes until a tick or an urgent input arrives, or the batch is
+// full.
 func (l *Loop) gather(ctx context.Context, ticks <-chan time.Time, urgent, busy bool) []any {
 	batch := gathering{urgent: urgent}
 	for {
@@ -142,7 +147,7 @@ func (l *Loop) gather(ctx context.Context, ticks <-chan time.Time, urgent, busy 
 	}
 }
 
-// take adds an input that has left the queue to the batch, unless its client has withdrawn it.
+// take adds a dequeued input to the batch. It skips an input that its client has withdrawn.
 func (l *Loop) take(a *arrival, batch *gathering) {
 	if a.request {
 		l.queued.Add(-int64(a.size))

@@ -12,14 +12,17 @@ import (
 // which history it holds. PostgreSQL calls that a timeline. A history's ID is the number of restores so far and
 // a hash, as in 2-9f86d081884c.
 
-// The two history IDs that no restore has produced.
+// Two special history IDs, for directories whose data does not come from a restore.
 const (
 	FirstHistory = ""  // the ID of a cluster that was never restored
 	NoHistory    = "?" // the ID of an empty directory, until its node joins a cluster: see admit.go
 )
 
-// nextHistory returns the history ID that a backup gets when it is restored with this token. The ID also depends on the backup's previous
-// ID: logs of different histories cannot be compared, so restoring them with one token must not give them the same ID.
+// nextHistory returns the history ID for a restored backup. It is computed from the backup's previous history ID
+// and the token, a string that identifies this restore.
+//
+// The token alone would not be enough. Two backups from different histories can hold different entries at the same
+// index, so they must get different IDs even if they are restored with the same token.
 func nextHistory(previous, token string) string {
 	sum := sha256.Sum256([]byte(previous + " " + token))
 	return fmt.Sprintf("%d-%x", restoresIn(previous)+1, sum[:6])
@@ -35,8 +38,8 @@ func restoresIn(history string) uint64 {
 // IsRestored reports whether a history ID belongs to a cluster that was restored from a backup.
 func IsRestored(history string) bool { return restoresIn(history) > 0 }
 
-// history returns the history ID that a node has when it starts on this directory. If the directory was restored
-// and no node has run on it since, that is the new ID, and not the backup's.
+// history returns the history ID that a node will have when it starts on this directory. Between a restore and the
+// next start, m.History still holds the backup's old ID, so history computes the new ID from the restore's token.
 func (m mark) history() string {
 	if m.Token == "" {
 		return m.History

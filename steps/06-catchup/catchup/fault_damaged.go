@@ -14,8 +14,8 @@ func (g *Guard) verifyOnFirstChunk(request ChunkRequest) {
 	}
 }
 
-// verify reads this node's snapshot in the background. If the snapshot is damaged, the node must stop,
-// because the entries that it covers are nowhere else on the disk.
+// verify reads this node's snapshot in the background. If the snapshot is damaged, verify stops the node: the log
+// no longer holds the entries that the snapshot replaced, so the node has no other copy of that data.
 func (g *Guard) verify(name string) {
 	g.checking = true
 

@@ -4,15 +4,17 @@
 // times a second, and the plane only ever replies. If the leader stays silent for a while, the replies
 // name a new leader. There are three ways to choose one, and the first two are wrong: see Mode.
 //
-// Safety comes from the servers, not from the plane's cleverness. A new leader gets a new term.
-// Before it may lead, a quorum (more than half of the voters) must enter that term, and so accept
-// nothing more from earlier ones. Then the previous leader, if it is merely slow or cut off, can no
-// longer find a quorum to acknowledge a write. This is called fencing. And every write acknowledged
-// earlier is on at least one disk of that quorum. So the new leader's log must be at least as up to
-// date as each of theirs (later last term, then longer).
+// Safety comes from the servers, not from the plane's cleverness. A new leader gets a new term, and cannot begin
+// to lead until a quorum (more than half of the voters) has entered that term. Those servers then reject earlier
+// leaders. So if the previous leader is merely slow or cut off, it can no longer find a quorum to acknowledge a
+// write. This is called fencing.
 //
-// The plane persists a term before announcing it. If it loses its disk, it recognises no leader until a
-// quorum confirms one.
+// Every write acknowledged earlier is on the disk of at least one server in that quorum. To keep those writes, the
+// new leader's log must be at least as up to date as the log of each server in the quorum. Logs are compared by
+// the term of their last entry, and then by length.
+//
+// The plane persists a term before announcing it. If the plane loses its disk, it accepts a server as leader only
+// after a quorum has reported being in that server's term.
 //
 // The plane is a single point of failure: while it is down, nobody replaces a leader. You could run
 // several planes and let them agree on which of them decides. But then the servers might as well agree
@@ -50,15 +52,17 @@ type server struct {
 
 // NewPlane returns the node.Module that runs the control plane.
 func NewPlane(r *node.Replica, out *node.Outbox, c Config) *Plane {
-	r.Torn = false // Torn marks a new disk as missing entries until it has caught up; clear it, because the plane has no log
+	// A node with a new disk starts with Torn set, which means that its log might lack entries. The plane has no
+	// log, so clear the flag.
+	r.Torn = false
 	return &Plane{Replica: r, out: out, config: c.withDefaults()}
 }
 
 // Tick implements node.Module. It does nothing, because the plane acts only when a report arrives.
 func (p *Plane) Tick() {}
 
-// Handle implements node.Module. The plane holds no data, so a client that asks for some is told
-// which node leads.
+// Handle implements node.Module. It answers a server's report with an Order. The plane holds no data, so it
+// refuses a client's read or write with an error that names the leader.
 func (p *Plane) Handle(input any) {
 	err := fmt.Errorf("this is the control plane: %w", replication.NotLeader(p.leaderID()))
 
@@ -85,8 +89,8 @@ func (p *Plane) Handle(input any) {
 //
 //  1. n2 and n3 keep reporting. After a timeout, watchLeader names n2 for term 2.n2.
 //  2. Each finds that term in its next Order, enters it, and reports again. Now n1 is fenced: it can commit nothing.
-//  3. Their logs may have grown until then, so the votes are counted again, this time among the
-//     servers in 2.n2. If n2 still wins, its Order says Lead.
+//  3. The logs of n2 and n3 might have grown before they entered 2.n2. So the plane compares the logs again,
+//     using only the servers that are now in 2.n2. If n2 still qualifies, its next Order tells it to lead.
 func (p *Plane) answer(id node.ID, report Report) Order {
 	s := p.findOrAdd(id)
 	p.noteCluster(report.ClusterID, s.ClusterID)
@@ -108,8 +112,8 @@ func (p *Plane) answer(id node.ID, report Report) Order {
 }
 
 // recognise accepts s as leader if s leads a term that the plane did not announce. That happens when s has created
-// a cluster, or when the plane has lost its disk. A quorum must report that it is in the term that s leads,
-// which proves that no node leads a later one.
+// a cluster, or when the plane has lost its disk. A quorum of servers must first report that they are in the same
+// term as s. That proves that no node leads a later term.
 func (p *Plane) recognise(s *server) {
 	leadsLaterTerm := s.Leads && s.Term > p.termFor(s)
 	confirms := func(other *server) bool { return p.hears(other) && other.Term == s.Term }
@@ -118,10 +122,12 @@ func (p *Plane) recognise(s *server) {
 	}
 }
 
-// watchLeader names a successor once c's leader has stepped down, or has been unhealthy for a timeout.
-// That timeout runs only while a successor is available. Say the plane is cut off for a minute, and
-// then hears n2 and n3 a moment before it hears n1, the leader. If the minute counted, the plane would
-// replace a healthy leader.
+// watchLeader names a new leader for cluster c if the current leader has stepped down, or has been unhealthy for
+// Config.Timeout.
+//
+// That timer runs only while a successor is available. Say the plane is cut off from all servers for a minute.
+// Then it hears from n2 and n3 a moment before it hears from n1, the leader. If the timer had run during that
+// minute, the plane would now replace a healthy leader.
 func (p *Plane) watchLeader(c *cluster) {
 	now := p.Env.Now()
 	leader := p.leaderOf(c)
@@ -144,7 +150,8 @@ func (p *Plane) watchLeader(c *cluster) {
 	}
 }
 
-// name starts a new term with successor as its leader. The term is later than any that a server has reported.
+// name appoints the given server as the leader of a new term. That term is later than any term that a server has
+// reported.
 func (p *Plane) name(successor *server) {
 	latest := p.Term
 	for _, s := range p.servers { // check the servers' terms too, because p.Term is too low if the plane has lost its disk
@@ -160,8 +167,8 @@ func (p *Plane) announce(leader *server, term node.Term) {
 	p.Term = max(p.Term, term) // the term is persisted before any Order that carries it is sent: see node.Node
 }
 
-// leaderID returns the server that leads, as far as the plane knows. It returns 0 if there is none,
-// or if two clusters have one each: a client must not be sent to either by chance.
+// leaderID returns the server that leads, as far as the plane knows, or 0 if there is none. It also returns 0 if
+// the plane knows of leaders in two different clusters, because it cannot tell which cluster a client wants.
 func (p *Plane) leaderID() node.ID {
 	var leaders []node.ID
 	for _, s := range p.servers {
@@ -183,11 +190,11 @@ func (p *Plane) leads(s *server) bool {
 // inCurrentTerm reports whether s has entered its cluster's current term, and so rejects earlier leaders.
 func (p *Plane) inCurrentTerm(s *server) bool { return s.Term == p.termFor(s) }
 
-// hears reports whether the plane has a recent report from s, and s had heard from the plane shortly
-// before sending it. So the link must work in both directions.
+// hears reports whether the link between the plane and s has recently worked in both directions: s received an
+// Order from the plane, and the plane then received a Report from s.
 //
-// One timestamp proves both. Every Order carries the plane's clock, and the next Report repeats it in
-// Heard. So Heard is recent only if a message has recently made the round trip.
+// One timestamp is enough to check this. Every Order carries the time on the plane's clock, and the server's next
+// Report echoes that time in the field Heard. So Heard is recent only after a recent round trip.
 //
 // If the plane was restarted with its clock set back, a delayed report may look recent. The plane may
 // then name a dead server, and later has to name another. That is safe, because no server leads until a

@@ -99,10 +99,10 @@ const (
 	noTrouble    trouble = iota
 	otherCluster         // this node gets heartbeats from the leader of another cluster
 	noData               // this node has no data yet, so it knows of no voters
-	leaseWait            // this node is waiting for the expiry of a read lease that it may have granted before its restart
-	restored             // this node was restored from a backup, so the first leader needs every voter
-	tornLog              // this node's log may have lost its last entries, so its vote may not count towards a quorum
-	notYetVoter          // the leader was lost before it made this node a voter
+	leaseWait            // this node might have granted a read lease before it restarted, and is waiting for that lease to expire
+	restored             // this node was restored from a backup, and the first election after a restore needs every voter to take part
+	tornLog              // this node's log might have lost its last entries, so its vote counts towards a quorum only if the candidate is sure to have them
+	notYetVoter          // this node is still a learner: the leader was lost before it could make this node a voter
 	noQuorum             // nothing is wrong with this node, so too many other nodes must be unreachable
 )
 
@@ -128,8 +128,9 @@ func (w *watch) diagnose() trouble {
 	return noQuorum
 }
 
-// twoClusters detects contact between a leader and a node of another cluster (the outsider). If this node
-// is either of the two, it returns both IDs, and met is true.
+// twoClusters reports, in met, whether this node is in contact with a different cluster. Either this node is a
+// leader and one of its peers belongs to another cluster, or another cluster's leader has contacted this node. If
+// met is true, twoClusters also returns the ID of that leader, and of the node outside the leader's cluster.
 func (w *watch) twoClusters() (leader, outsider node.ID, met bool) {
 	r := w.node.Catchup.Replication
 	for _, f := range r.Followers {
@@ -148,8 +149,9 @@ func (w *watch) metStranger() bool {
 // Until the lease expires, the node takes no part in choosing a leader.
 func (w *watch) waitsForLease() bool { return w.node.Now < w.node.Lease.BoundUntil() }
 
-// electionIsOverdue reports whether a leader should have been chosen by now: at least api.LongSilence (2 s)
-// has passed since this node started and finished any wait for an old read lease to expire.
+// electionIsOverdue reports whether a leader should have been chosen by now. The node allows api.LongSilence (2 s)
+// for that. The time counts from the node's start or, if the node had to wait for an old read lease to expire,
+// from the end of that wait.
 func (w *watch) electionIsOverdue() bool {
 	return w.node.Now >= w.node.Lease.BoundUntil()+api.LongSilence
 }

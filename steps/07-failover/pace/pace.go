@@ -1,8 +1,8 @@
 // Package pace makes a leader hand over when its disk has become slow or full.
 //
-// Every write waits for the leader's disk. So the followers tell the leader how fast their disks are,
-// and it hands over to a node that would do much better. That is an operator's policy, not a part of
-// Raft: an election is safe without it.
+// Every write waits for the leader's disk. So the followers tell the leader how fast their disks are, and a leader
+// with a much slower disk hands leadership over to one of them. This is an optimisation, not a part of Raft:
+// elections are safe without it.
 package pace
 
 import (
@@ -24,9 +24,11 @@ func (m Pace) Describe() string { return fmt.Sprintf("my syncs take %v", m.Sync)
 // Kinds lists the types of this package's messages.
 var Kinds = []reflect.Type{reflect.TypeFor[Pace]()}
 
-// Watcher is the node.Module that measures this node's syncs, and makes a slow leader hand over. Its
-// Tick must run just before the election's. A module cannot observe the sync itself, so Watcher times each
-// iteration of the node's event loop that writes to the log, from its Tick to the next Tick.
+// Watcher is the node.Module that measures how long this node's syncs take, and makes a slow leader hand over.
+// Watcher.Tick must run just before Election.Tick.
+//
+// A module cannot time the sync directly. But the event loop syncs between one Tick and the next. So whenever the
+// log has unsynced entries, Watcher measures the time until its next Tick.
 type Watcher struct {
 	replica     *node.Replica
 	replication *replication.Replication
@@ -41,9 +43,12 @@ type Watcher struct {
 	slowRounds int                       // how many rounds in a row found this disk slow or full
 }
 
-// The leader's disk is slow if a sync takes more than timesSlower times as long as on a follower's
-// disk, and more than the election timeout divided by timeoutDivisor. The leader hands over after its
-// disk was slow in maxSlowRounds consecutive rounds of measurement, of half an election timeout each.
+// The leader's disk counts as slow if its sync time is above both of these limits:
+//   - timesSlower times the sync time of some follower
+//   - the election timeout divided by timeoutDivisor
+//
+// The leader hands over once its disk has been slow for maxSlowRounds rounds of measurement in a row. A round
+// lasts half an election timeout.
 const (
 	timesSlower    = 4
 	timeoutDivisor = 25
@@ -69,8 +74,9 @@ func (w *Watcher) Handle(input any) {
 	}
 }
 
-// Tick implements node.Module. It times this node's syncs, in rounds of half a timeout. At the end of
-// a round it acts on the best time: a follower reports it, and a leader compares it with the reports.
+// Tick implements node.Module. It times this node's syncs, in rounds of half an election timeout. At the end of a
+// round it takes the round's shortest sync time. A follower reports that time to the leader. A leader compares its
+// own time with the times that the followers have reported.
 func (w *Watcher) Tick() {
 	w.election.ExcuseLongSync(w.timeSync())
 
@@ -89,8 +95,8 @@ func (w *Watcher) Tick() {
 	}
 }
 
-// timeSync returns how long the sync in the event loop's previous iteration took, or 0 if there was none.
-// It also updates w.quickest, and starts timing the current iteration if that will sync.
+// timeSync returns how long the sync in the event loop's previous iteration took, or 0 if there was none. It also
+// updates w.quickest. If the current iteration is going to sync, timeSync notes when it began.
 func (w *Watcher) timeSync() time.Duration {
 	var took time.Duration
 	if w.turnBegan > 0 {
@@ -129,8 +135,8 @@ func (w *Watcher) handOverIfSlowOrFull(ownSync time.Duration) {
 	}
 }
 
-// fasterFollowers returns the followers that sync more than timesSlower times as fast as this leader,
-// whose sync takes ownSync. It returns none if ownSync is too short to matter.
+// fasterFollowers returns the followers whose disks are more than timesSlower times as fast as this leader's. The
+// parameter ownSync is the leader's sync time. If that time is too short to matter, the result is empty.
 func (w *Watcher) fasterFollowers(ownSync time.Duration) []node.ID {
 	if ownSync <= w.timeout/timeoutDivisor {
 		return nil

@@ -2,9 +2,11 @@ package mvcc
 
 import "zeyrho/steps/01-map/kv"
 
-// maxWritten limits how many bytes may be written to the map after a read snapshot was taken, before that snapshot
-// is dropped. A write counts as the size of its value plus copyCost, an allowance for the tree nodes that it may
-// have to copy. So there are at most 64 MiB / 8 KiB = 8192 read snapshots.
+// maxWritten limits the memory that old read snapshots keep alive. A read snapshot is dropped once more than
+// maxWritten bytes have been written to the map since the snapshot was taken.
+//
+// Each write counts as the size of its value plus copyCost (8 KiB), an allowance for the tree nodes that the write
+// copies. So there are at most 64 MiB / 8 KiB = 8192 read snapshots.
 var maxWritten = 64 << 20
 
 const copyCost = 8 << 10

@@ -2,14 +2,14 @@ package twophase
 
 import "zeyrho/steps/01-map/kv"
 
-// Each function here applies one request, req. v is the version of its entry, and rec is the group's record of
-// its transaction. A request that carries conditions and writes (req.Txn) goes through three checks:
+// Each function here applies one request, req. v is the version of the request's log entry, and rec is the group's
+// record of the transaction. A request that carries conditions and writes (req.Txn) goes through three checks:
 //
 //  1. Is there a record already? Then the record decides the answer.
 //  2. Is a key locked? Then the entry is deferred, and nothing happens for now.
 //  3. Is everything that the transaction read unchanged? Then the vote is yes.
 
-// prepare locks the keys of req, if nothing that its transaction read has changed.
+// prepare locks the keys of req, provided that the transaction's reads are all still up to date.
 func (m *Map) prepare(v kv.Version, req Request, rec txnRecord) kv.Result {
 	if rec.state != unknown {
 		return m.repeat(v, req, rec)
@@ -44,7 +44,7 @@ func (m *Map) commitPrepared(v kv.Version, rec txnRecord) kv.Result {
 	}
 }
 
-// abort makes sure that the transaction never commits in this group, unless it already has.
+// abort makes sure that the transaction never commits in this group. It refuses if the commit has already happened.
 //
 // It leaves a record even if the group has never heard of the transaction. A slow coordinator's commit
 // may still be on its way to the primary, and must be refused when it arrives.
@@ -61,9 +61,9 @@ func (m *Map) abort(v kv.Version, req Request, rec txnRecord) kv.Result {
 	}
 }
 
-// forget deletes the record of a finished transaction, if the coordinator's requests have an Idempotency-Key.
-// Without one, only the record can stop a late duplicate, so the record stays. A transaction that is still
-// prepared is aborted instead, and so is an unknown one if the request has no Idempotency-Key.
+// forget deletes the record of a finished transaction, but only if the request has an Idempotency-Key. Without
+// that key, the record must stay, because nothing else can stop a late duplicate. forget aborts a transaction
+// that is still prepared. If the request has no Idempotency-Key, forget also aborts an unknown transaction.
 func (m *Map) forget(v kv.Version, req Request, rec txnRecord) kv.Result {
 	switch {
 	case req.Numbered && rec.state != prepared:

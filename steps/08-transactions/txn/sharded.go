@@ -11,19 +11,21 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// readFromShardedStore reports whether the transaction has read from a sharded store. It can tell because it has
-// read something and still has no read timestamp: each group of a sharded store is read at a different time.
+// readFromShardedStore reports whether the transaction has read from a sharded store. In an unsharded store, the
+// first read gives the transaction a read timestamp. In a sharded store it gets none, because each group is read
+// at a different time. So the test is whether the transaction has read something and still has no read timestamp.
 func (tx *Tx) readFromShardedStore() bool {
 	hasRead := len(tx.readSet) > 0 || len(tx.ranges) > 0
 	return hasRead && tx.snapshot.Version() == 0
 }
 
-// validateReadsAcrossGroups returns appErr, the error of the function that was passed to Run, if that
-// function's reads were consistent. Reads from one snapshot always are.
+// validateReadsAcrossGroups is called when the function that was passed to Run has failed with appErr. It checks
+// whether inconsistent reads could have caused that failure. If the reads were consistent, it returns appErr.
 //
-// In a sharded store they may not be. Suppose the function reads zoe in one group. Then alice pays zoe, and
-// the function reads alice in another group. It has seen half a transfer, and may fail with "money is missing".
-// To detect that, this method commits the reads without any writes. If that commit gets a conflict, Run retries.
+// Reads from one snapshot are always consistent, but a sharded store has one snapshot per group. Suppose the
+// function reads zoe in one group. Then alice pays zoe, and the function reads alice in another group. The
+// function has seen half a transfer, and might fail with "money is missing". To detect that, this method commits
+// the reads without any writes. If that commit gets a conflict, Run retries.
 func (tx *Tx) validateReadsAcrossGroups(ctx context.Context, appErr error) error {
 	// An error from the store or the context does not depend on the values read, so there is nothing to validate.
 	causedByStoreOrContext := isConflict(appErr) || errors.Is(appErr, tx.readErr) || errors.Is(appErr, ctx.Err())

@@ -17,7 +17,7 @@ import (
 // on that store. It implements shell.Transactional: if a line of a script fails inside a transaction,
 // the whole transaction writes nothing.
 type ShellSession struct {
-	kv.Store               // the store that receives commands now: the field plain, the field tx, or a failedTx after a failed line
+	kv.Store               // where commands go now: s.plain, or s.tx inside a transaction, or a failedTx once a line of the transaction has failed
 	SeveralGroups bool     // whether the store is sharded, and so has no single read timestamp
 	plain         kv.Store // the store, for commands outside a transaction
 	txns          Store    // the same store, for beginning transactions
@@ -25,8 +25,8 @@ type ShellSession struct {
 	failedLine    int      // in a script, the number of the first line that failed in this transaction; 0 if none
 }
 
-// NewShellSession returns a session for one store. Commands outside a transaction go to s, and transactions begin
-// on txns. Both must refer to the same store.
+// NewShellSession returns a session for one store, which is passed in twice: s is used for commands outside a
+// transaction, and txns is used to begin transactions.
 func NewShellSession(s kv.Store, txns Store) ShellSession {
 	return ShellSession{Store: s, plain: s, txns: txns}
 }
@@ -64,7 +64,7 @@ func (s *ShellSession) begin(ctx context.Context, args []shell.Word, out io.Writ
 	tx := Begin(s.txns, level)
 	view := "each group as of your first read there"
 	if !s.SeveralGroups {
-		// Read any key now, because the first read fixes which version of the store the transaction sees.
+		// Read an arbitrary key now, because the first read fixes which version of the store the transaction sees.
 		if _, err := tx.snapshot.Get(ctx, "-"); err != nil {
 			return err
 		}
@@ -113,7 +113,8 @@ func (s *ShellSession) end() {
 	s.Store = s.plain
 }
 
-// errCommitAgain is wrapped by the error of a commit that wrote nothing and left the transaction open.
+// errCommitAgain marks a commit that failed without writing anything. The transaction is still open, so the user
+// can try again.
 var errCommitAgain = errors.New("nothing was written yet: commit again, or abort")
 
 func (s *ShellSession) commit(ctx context.Context, args []shell.Word, out io.Writer) error {

@@ -44,8 +44,9 @@ const headerSize = 32 // bytes in either header
 // Journal prints the journal on d for people to read, frame by frame. It changes nothing
 // and holds one file in memory at a time. The function describe returns the text to print for an entry.
 //
-// Journal marks a damaged frame as BAD. If a later frame proves that the damaged one had been synced, Journal
-// prints that frame too. It then moves on to the next file, and finally returns an error that wraps ErrBad.
+// Journal marks a damaged frame as BAD. If a later frame proves that the damaged frame had been synced, Journal
+// also prints that later frame. It skips the rest of the damaged file and goes on with the next file. At the end
+// it returns an error that wraps ErrBad.
 func Journal(w io.Writer, d disk.Disk, describe func(index uint64, data []byte) string) error {
 	result := ErrNone
 	err := eachFile(d, func(name string, b []byte, first uint64) {
@@ -137,7 +138,9 @@ func frame(b []byte, seed uint32) (h frameHeader, payload []byte, err error) {
 	return h, b[headerSize:][:h.Length], nil
 }
 
-// printProof prints the first frame, if any, that proves the damaged frame at offset bad had been synced: its Synced is at least entry.
+// printProof looks for proof that a damaged frame had been synced, which would rule out a torn write. The damaged
+// frame is at offset bad in b, and the parameter entry is the index of its first entry. The proof is a later frame
+// whose field Synced is at least that index. printProof prints the first such frame, if there is one.
 func printProof(w io.Writer, b []byte, bad int, seed uint32, entry uint64) {
 	for at := bad; at < len(b); at++ {
 		if h, _, _ := frame(b[at:], seed); h.Synced >= entry {

@@ -12,8 +12,9 @@ import (
 	"syscall"
 )
 
-// Explain adds the cause and the fix to an error about a file that is read-only, or belongs to another user, as
-// after a start with sudo. The parameter data is the store's path. Any other error is returned as it is.
+// Explain adds the cause and the fix to a permission error. It handles a file that is read-only, and a file that
+// belongs to another user, for example because the program was once run with sudo. Any other error is returned as
+// it is. The parameter data is the path of the store's file or directory.
 func Explain(err error, data string) error {
 	if errors.Is(err, syscall.EROFS) {
 		return fmt.Errorf("%w: the store must write to its files, so copy them to a file system that is not read-only", err)
@@ -37,8 +38,9 @@ func Explain(err error, data string) error {
 	return fmt.Errorf("%w; to take it back, type: sudo chown -R %d %s", cause, me, quote(fixable(path, data)))
 }
 
-// fixable returns the target for a suggested chmod or chown. If path is inside the store's directory (the parameter
-// data), the target is that directory, so that one command fixes all the store's files. Otherwise it is path.
+// fixable returns the path to name in a suggested chmod or chown command. The parameter data is the store's
+// directory. If the given path is inside that directory, fixable returns the directory, so that one command fixes
+// all the store's files. Otherwise it returns the path unchanged.
 func fixable(path, data string) string {
 	if data, _ := filepath.Abs(data); strings.HasPrefix(path, data+"/") {
 		return data

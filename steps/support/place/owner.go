@@ -13,12 +13,14 @@ import (
 // Anybody can create a name in /tmp. If Mallory creates /tmp/zeyrho-alice before Alice does, Mallory can
 // replace Alice's files there with her own, and so read whatever Alice then writes to them.
 //
-// Outside a shared directory, another owner is no cause for alarm. Root may work in a user's directory, and a container's
-// volume belongs to whoever made it.
+// So the owner is checked only inside a shared directory such as /tmp. Elsewhere it is normal for a file to belong
+// to another user: root can work in a user's directory, and a container's volume belongs to whoever made it.
 
-// CheckOwner returns an error if path, or a directory or link on the way to it, is in a shared
-// directory such as /tmp and belongs to another user. Another user can still create a path that does
-// not exist yet, so check again after creating it.
+// CheckOwner returns an error if another user could tamper with path. It checks the path itself, and every
+// directory and link that leads to it. The check fails if any of them is in a shared directory such as /tmp and
+// belongs to another user.
+//
+// If the path does not exist yet, another user could still create it first. So check again after creating it.
 func CheckOwner(path string) error {
 	path, err := filepath.Abs(path)
 	if err != nil {
@@ -32,11 +34,12 @@ func CheckOwner(path string) error {
 	return nil
 }
 
-// checkName returns an error if the last element of path, or its target if it is a link, is another user's file in a shared directory.
+// checkName checks only the last element of path. It returns an error if that file is in a shared directory and
+// belongs to another user. If the file is a symbolic link, its target is checked too.
 func checkName(path string) error {
 	info, err := os.Lstat(path)
 	if err != nil {
-		return nil // the path is missing or inaccessible, so leave it to the code that opens it to create it or report the error
+		return nil // the path is missing or inaccessible; whoever opens it later will create it or report the error
 	}
 	above, err := os.Stat(filepath.Dir(path))
 	if err != nil {

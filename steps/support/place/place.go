@@ -13,9 +13,9 @@ import (
 	"strings"
 )
 
-// Default returns the default path for the file or directory name+ending, such as "02" and ".kv". The
-// path is normally in the user's state directory. In two cases it is in the temporary directory
-// instead (see Temporary), and comes with a note for the user:
+// Default returns the default path for a program's file or directory. The last element of the path is name+ending,
+// for example "02"+".kv". The path is normally in the user's state directory. In two cases Default returns a path
+// in the temporary directory instead (see Temporary), together with a note to show to the user:
 //   - This user's data exists only in the temporary directory. The note says how to move it.
 //   - There is no writable state directory. The path may then belong to another user, so call CheckOwner.
 func Default(name, ending string) (path, note string) {
@@ -34,10 +34,12 @@ func Default(name, ending string) (path, note string) {
 	return old, fmt.Sprintf("It is in the temporary directory, where the system may remove it. To keep it, end this program and type: mkdir -p '%s' && mv '%s' '%s'", filepath.Dir(path), old, path)
 }
 
-// Below detects data files that lie one directory too deep, as when a backup was copied into dir instead of
-// replacing it. The parameters folder and data are glob patterns, for a subdirectory and for a data file.
-// Below returns the name of a matching subdirectory that holds a matching file. It returns "" if there is
-// none, or if dir itself holds such a file.
+// Below detects data files that lie one directory too deep. That happens when a backup directory is copied into
+// dir instead of replacing dir.
+//
+// The parameters folder and data are glob patterns: folder matches subdirectories, and data matches data files.
+// Below returns the name of a matching subdirectory that holds a data file. It returns "" if there is no such
+// subdirectory, or if dir itself holds a data file.
 func Below(dir, folder, data string) string {
 	own, _ := fs.Glob(os.DirFS(dir), data)
 	below, _ := fs.Glob(os.DirFS(dir), folder+"/"+data)

@@ -40,9 +40,10 @@ func (b *Book) Nodes(g Group) func() []string {
 	return func() []string { return b.Book.Nodes(g.Name) }
 }
 
-// Serve attaches the address book to node n, which belongs to the named group; o must come from this package's
-// function Serve. The node then answers GET /addresses, and redirects clients to nodes that are alive. It also
-// detects whether its group has missed a move of keys.
+// Serve attaches the address book to node n, which belongs to the named group. The node then answers GET
+// /addresses, redirects clients to nodes that are alive, and detects whether its group has missed a move of keys.
+//
+// The parameter o must be the result of the package-level function Serve.
 func (b *Book) Serve(o program.Opened, n *store.Node, group string) program.Opened {
 	return groupserver.ServeBook(o, b.Book, n, group, b.warn)
 }

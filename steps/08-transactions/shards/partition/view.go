@@ -55,8 +55,8 @@ func (c *Client) adopt(sm rebalance.ShardMap) error {
 	return nil
 }
 
-// addressesOf returns g with its addresses from the shard map file, if the file lists g. The addresses in a
-// logged shard map may be older.
+// addressesOf returns g with its addresses replaced by those in the shard map file, if the file lists g. The file
+// is preferred because the addresses in a group's log might be out of date.
 func (c *Client) addressesOf(g rebalance.Group) Group {
 	if i := c.file.named(g.Name); i >= 0 {
 		g.At = c.file[i].At
@@ -64,8 +64,11 @@ func (c *Client) addressesOf(g rebalance.Group) Group {
 	return Group(g)
 }
 
-// remote returns the connection to group g, and dials if there is none. Connections are cached by name and
-// addresses, because an earlier, refused move may have named the same new group with the wrong addresses.
+// remote returns the connection to group g, and dials if there is none yet.
+//
+// The cache key is the group's name together with its addresses. The name alone is not enough. Say a move tries to
+// add group c with a mistyped address, and is refused. A second attempt, with the right address, must not reuse
+// the first connection.
 func (c *Client) remote(g rebalance.Group) (Remote, error) {
 	to := c.addressesOf(g)
 	place := Group{Name: to.Name, At: to.At}

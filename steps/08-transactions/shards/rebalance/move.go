@@ -14,13 +14,13 @@
 //	drop     the source        I delete my copies
 //	done     the first group   the next move may begin
 //
-// Each phase is an entry in one group's log. The mover is the client that drives the move, usually a shell. It
-// only says which phase to run next. The group finds out for itself that the previous phase has happened (see
-// Check), so a mover can be slow, wrong or dead, and no key is lost. The move's number is a fencing token: a
-// group refuses every phase of a move that is older than the latest it has heard of.
+// Each phase is an entry in one group's log. The mover is the client that drives the move, usually a shell. The
+// mover only says which phase to run next. The group checks for itself that the previous phase has happened (see
+// Check), so a mover can be slow, wrong or dead, and no key is lost. The move's number is a fencing token: once a
+// group has heard of move 7, it refuses every phase of the earlier moves.
 //
-// A move is small, so that its keys are not frozen for long. If there are too many, the split point
-// stops short of its goal, and it takes further moves to get there.
+// A move is kept small, so that its keys are not frozen for long. If the requested range has too many keys, the
+// split point moves only part of the way, and further moves cover the rest.
 //
 // A phase passes through these files:
 //
@@ -58,16 +58,16 @@ func (s Phase) index() int { return slices.Index(phases, s) }
 
 // Move shifts one split point, so that a span of keys passes from a group to its neighbour.
 type Move struct {
-	Goal        Group    `json:"goal"` // the group whose first key (split point) changes; Goal.From is the requested key
+	Goal        Group    `json:"goal"` // the group whose first key (split point) changes; Goal.From is the new first key that was asked for
 	Source      string   `json:"giver"`
 	Destination string   `json:"taker"`
 	Span        Span     `json:"span"`   // the keys that move; the freeze phase may shrink this range
 	ShardMap    ShardMap `json:"layout"` // the shard map after the move
 
 	Keys  int        `json:"keys,omitempty"`  // how many keys the source froze (stopped serving) for this move
-	Clock kv.Version `json:"clock,omitempty"` // the source group's version at the phase "freeze"; the destination's later versions are higher
+	Clock kv.Version `json:"clock,omitempty"` // the source's version when it froze the keys; after taking them, the destination issues only higher versions
 
-	bringsBack bool // whether the phase "take" releases quarantined keys; only in old logs: see old_entries.go
+	bringsBack bool // whether the phase "take" also releases keys from quarantine; true only for entries written by older releases: see old_entries.go
 }
 
 // Number returns the number of the move. The first move is 1.

@@ -4,16 +4,19 @@ import "zeyrho/steps/01-map/kv"
 
 // This file replays log entries that were written by older releases.
 
-// appliesTo reports whether a group in state s has missed the move in r.Missed. It is like hasMissed, but treats a
-// different move with the same number as missed only if r.OtherMove is set. Older releases did not compare moves, and
-// their entries must replay as they first ran.
+// appliesTo reports whether a group in state s has missed the move in r.Missed.
+//
+// It differs from hasMissed in one case: the group knows of a different move with the same number. appliesTo
+// counts that as a missed move only if r.OtherMove is set. Older releases did not detect this case and never set
+// the flag, and replaying their entries must give the same result as it did then.
 func (r Rejoin) appliesTo(s State) bool {
 	return s.lacks(r.Missed) || r.OtherMove && s.knowsOtherMove(r.Missed)
 }
 
-// In older releases, a group served its quarantined keys again if a move (at the phase "take") or a rejoin gave it
-// their key range. New entries have the flag "leave_aside", which keeps those keys in quarantine. But clients may
-// have seen the keys that came back, so an entry without the flag must still replay as it first ran.
+// In older releases, a group released keys from quarantine, and served them again, when it was given their key
+// range by a move (at the phase "take") or by a rejoin. Now such keys stay in quarantine, and new entries have the
+// flag "leave_aside" to say so. An old entry, without the flag, must still release the keys when it is replayed,
+// because clients might already have read them.
 
 // storedEntry is an Entry as it is stored in the log, with a flag that tells new entries from those of older releases.
 type storedEntry struct {
@@ -28,9 +31,9 @@ func (s storedEntry) entry() Entry {
 	return s.Entry
 }
 
-// bringBack replays the phase "take" as an older release ran it. The group serves again those keys that were
-// quarantined in this store and lie in the range that next.Move gives it. bringBack updates *next, and returns the
-// commands that delete those keys from the quarantine.
+// bringBack replays the phase "take" as an older release ran it. It releases a key from quarantine if the key came
+// from this store and lies in the range that is moving to this group (next.Move.Span). The group then serves the
+// key again. bringBack updates *next, and returns the commands that remove the released keys from the quarantine.
 func (m *Map) bringBack(next *State) (deletes []kv.Command) {
 	next.Move.bringsBack = false
 	rule := func(key, label string) (bool, string) {
@@ -40,8 +43,8 @@ func (m *Map) bringBack(next *State) (deletes []kv.Command) {
 	return deletes
 }
 
-// olderQuarantineRule returns the rule by which an older release decided which quarantined keys are served again
-// after a rejoin. It applies to entries without the flag LeaveAside.
+// olderQuarantineRule returns the rule that older releases used to choose which keys a rejoin releases from
+// quarantine. The rule is needed to replay their entries, which lack the flag LeaveAside.
 func (r Rejoin) olderQuarantineRule(now, next State) quarantineRule {
 	oldStore, newStore := now.ShardMap.label(), next.ShardMap.label()
 	return func(key, label string) (bool, string) {

@@ -15,18 +15,19 @@ import (
 	"zeyrho/steps/support/saved"
 )
 
-// Book is an address book of each group's nodes. It starts with the addresses in the shard map, and learns the rest by
-// polling the nodes: see ask.go. When a leader lists its own group's members, that list replaces the addresses learnt
-// for the group. Until a leader has answered, any node's list is used. Addresses are never taken from a redirect.
+// Book is an address book of each group's nodes. It starts with the addresses in the shard map, and learns the
+// rest by polling the nodes: see ask.go. It accepts the addresses that any node reports. But when a group's leader
+// answers, the leader's list of members replaces all the addresses learnt for that group. Addresses are never
+// taken from a redirect.
 //
-// A node persists the addresses that it has learnt in its log: see remember.go. A Book is safe for concurrent use.
+// A node saves the learnt addresses in its group's log: see remember.go. A Book is safe for concurrent use.
 type Book struct {
 	connect Dialer
 	direct  *http.Transport // sends the GET /addresses polls; uses no proxy and follows no redirect
 
-	user          string   // the ID of the operating-system user who runs this program (see IdentifyUser); if "", no user's requests are refused
+	user          string   // the ID of the operating-system user who runs this program; if "", this node serves every user's requests
 	onlyOwn       bool     // whether our requests carry a user ID and a store ID, so that other users' nodes refuse them
-	followedNodes []string // addresses that the user asked to connect to; our requests carry the ID of the user who runs those nodes: see FollowUser
+	followedNodes []string // the nodes that the user explicitly asked to connect to, which might be run by another user: see FollowUser
 
 	warn    func(string)  // logs a warning that a group runs another release of this program (see OnOtherRelease); may be nil
 	history func() string // returns the ID of the node's latest restore from a backup; "" if there was none
@@ -45,13 +46,13 @@ type Book struct {
 	cluster    string          // the protocol version and cluster name that our requests carry; "?" until known
 	ownAddress string          // the address of the node that owns this book; "" in a client
 	foreign    map[string]bool // the addresses whose last response came from another cluster or user
-	warned     time.Time       // when this book last warned that a group runs another release
+	warned     time.Time       // when this book last warned that a group is running a different release of this program
 
 	sawRestore bool // whether any response has come from a group that was restored from a backup: see historyHeader
 
 	store        string            // the ID of this program's store, in the form id=ID that requests carry; "" until known
-	followedUser string            // the ID of the user who runs the nodes in followedNodes; "" unless it is known to differ from our user's
-	otherUsers   map[string]string // for each address, the ID of the node's user if it refused our last request as another user's; otherwise ""
+	followedUser string            // if another user turns out to run the nodes in followedNodes, that user's ID; otherwise ""
+	otherUsers   map[string]string // maps an address to the ID of the user who runs that node, if the node refused our last request because we named a different user
 }
 
 // addresses maps a group's name to its nodes, each in the canonical form that Address returns.
@@ -67,7 +68,7 @@ func (a addresses) add(group string, nodes ...string) {
 	}
 }
 
-// merge adds every group's addresses from the parameter other to a.
+// merge copies all the addresses of the given map into a, group by group.
 func (a addresses) merge(other addresses) {
 	for group, nodes := range other {
 		a.add(group, nodes...)
@@ -125,7 +126,9 @@ func (b *Book) learn(reports []report) {
 		b.alive[r.Group] = r.from
 	}
 
-	fromLeaders := addresses{} // a union, because a deposed leader and its successor may both claim to lead
+	// Collect the members that the leaders list. A group can have two such lists, because a deposed leader and its
+	// successor can both claim to lead. In that case, keep the addresses from both.
+	fromLeaders := addresses{}
 	for _, r := range reports {
 		if r.Leads {
 			fromLeaders.add(r.Group, r.from)

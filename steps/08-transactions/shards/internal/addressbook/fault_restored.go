@@ -11,17 +11,19 @@ package addressbook
 // from running nodes, which send their own group's addresses with every poll (introduce.go).
 
 // historyHeader is the HTTP header that marks a response as coming from a group that was restored from a backup.
-// Its value is the group's history ID, which changes with every restore. It is sent only if the request has the
-// header Cluster.
+// Its value is the group's history ID, which changes with every restore. A node sends this header only in response
+// to a request that has the header "Cluster".
 const historyHeader = "History"
 
-// IdentifyHistory tells the book how to find out whether its node was restored from a backup. The given function returns
-// an ID that changes with every restore (the history ID), or "" if there never was one. It is a function because a node
-// with an empty directory learns that ID only later. IdentifyHistory must be called before b is used.
+// IdentifyHistory tells the book how to find out whether its node was restored from a backup. The given function
+// returns the history ID, which changes with every restore, or "" if the node was never restored. The book needs a
+// function rather than a string because a node that starts with an empty directory learns the ID only later.
+// IdentifyHistory must be called before b is used.
 func (b *Book) IdentifyHistory(history func() string) { b.history = history }
 
-// EnterLogged adds a group's addresses that were read from a logged shard map. It ignores them if this node,
-// or any node that has answered it, was restored from a backup: the addresses may belong to the original store.
+// EnterLogged adds a group's addresses, taken from a shard map in some group's log. It does nothing if this node
+// was restored from a backup, or if the book has had a response from a restored node. After a restore, the logged
+// addresses might lead to the original store, from which the backup was taken.
 func (b *Book) EnterLogged(group, urls string) {
 	b.mu.Lock()
 	restored := b.sawRestore

@@ -29,9 +29,9 @@ type Host struct {
 
 	// State returns the group's sharding state, as far as the node knows.
 	State func(context.Context) rebalance.State
-	// Compare checks the group's sharding state against that of the other groups, and is called once in every round of the
-	// background refresh. If the node is the leader, Compare must call Book.States, because that poll is also
-	// how the book learns the other nodes' addresses.
+	// Compare checks this group's sharding state against the other groups' states. It is called once in every
+	// round of the background refresh. On a leader, Compare must call Book.States: that method polls the other
+	// nodes, and the book relies on this poll to learn their addresses.
 	Compare func(ctx context.Context, leads bool)
 }
 
@@ -42,8 +42,9 @@ type keeper struct {
 	loadedVersion kv.Version // the version of the saved address list that was last loaded into the book
 }
 
-// Serve attaches b to the node h, and refreshes b in the background until the returned server is closed. The
-// node then answers GET /addresses, and refuses requests for another cluster or user.
+// Serve attaches b to the node that h describes. The node then answers GET /addresses, and refuses requests that
+// are meant for another cluster or user. Serve also refreshes b in the background, until the returned server is
+// closed.
 func (b *Book) Serve(o program.Opened, h Host) program.Opened {
 	k := &keeper{Host: h, book: b}
 	stopRounds := k.startRounds()

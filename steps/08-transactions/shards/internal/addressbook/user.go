@@ -17,24 +17,27 @@ import (
 // and another starts group b, the two groups would form one store by accident. So a request may also name the
 // user whose nodes it is meant for. That prevents accidents, not attacks: anybody can leave the header out.
 //
-// Groups that already belong to one store must keep working together, whoever runs them. So a request that names a
-// user also names its sender's store, and any node of that store serves it. A group that has not joined a store yet
-// sends no store ID.
+// Groups that already belong to one store must keep working together, even if different users run them. So a
+// request that names a user also carries the ID of the sender's store. A node of that store serves the request,
+// whichever user it names. A group that has not joined a store yet sends no store ID.
 
-// userHeader is the HTTP header for an operating-system user ID. In a request, it names the user whose nodes the
-// request is meant for. A response has it only if the node belongs to another user, and has refused the request.
+// userHeader is the HTTP header for an operating-system user ID. In a request, it says which user's nodes the
+// request is meant for. If a node run by a different user gets the request, the node refuses it, and puts its own
+// user's ID into this header of the response. No other response has the header.
 const userHeader = "User"
 
-// storeHeader is the HTTP header for the ID of the sender's store, as id=ID. The ID may be empty: see rebalance.ShardMap.
+// storeHeader is the HTTP header that says which store the sender belongs to. Its value is "id=" followed by the
+// store's ID, which can be empty: see rebalance.ShardMap.Store.
 const storeHeader = "Store"
 
 // IdentifyUser sets the ID of the operating-system user who runs this program. If onlyOwn is true, our requests are
 // served only by that user's nodes, and by nodes of our own store. IdentifyUser must be called before b is used.
 func (b *Book) IdentifyUser(user string, onlyOwn bool) { b.user, b.onlyOwn = user, onlyOwn }
 
-// FollowUser makes our requests carry the ID of the user who runs the nodes at urls, URL[,URL...], instead of
-// the user who runs this program. Somebody who explicitly connects to another user's nodes wants that user's
-// store, but should still not reach a third user's nodes. It must be called before b is used.
+// FollowUser is for a client that explicitly connects to the nodes at urls, a comma-separated list. If another
+// user turns out to run those nodes, our requests name that user from then on, instead of the user who runs this
+// program. So the client can use that user's store, but still cannot reach a third user's nodes by accident.
+// FollowUser must be called before b is used.
 func (b *Book) FollowUser(urls string) {
 	for _, at := range saved.List(urls) {
 		if address, err := Address(at); err == nil {
@@ -74,16 +77,16 @@ func (b *Book) learnStore(reports []report) {
 	}
 }
 
-// storeName returns the ID of this program's store as the HTTP header Store carries it, id=ID, or "" if the store
-// is not known yet.
+// storeName returns the value for the HTTP header "Store": "id=" followed by the ID of this program's store. It
+// returns "" if the store is not known yet.
 func (b *Book) storeName() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.store
 }
 
-// guardUser wraps an HTTP handler so that it refuses requests that are meant for another user's nodes, unless they
-// come from this node's own store.
+// guardUser wraps an HTTP handler, to refuse any request that is meant for another user's nodes. A request whose
+// sender belongs to the same store as this node is always let through.
 func (b *Book) guardUser(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		meant, store := r.Header.Get(userHeader), r.Header.Get(storeHeader)
@@ -98,8 +101,9 @@ func (b *Book) guardUser(inner http.Handler) http.Handler {
 	})
 }
 
-// CheckUser returns an error if the only answers from the addresses of a group came from another user's nodes.
-// It uses the responses that the book has recorded, and sends no request.
+// CheckUser returns an error if another user's node has answered at one of the group's addresses, and none of the
+// group's own nodes answered the last poll. CheckUser sends no request: it uses the responses that the book has
+// recorded.
 func (b *Book) CheckUser(group string) error {
 	for _, address := range b.known()[group] {
 		b.mu.Lock()

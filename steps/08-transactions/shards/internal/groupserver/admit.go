@@ -15,14 +15,14 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// requestInfo carries the group-related details of an HTTP request, and access to its response, to the methods of
-// Store. It is stored in the context, because those methods do not get the HTTP request.
+// requestInfo holds what the methods of Store need to know about an HTTP request, and lets them add to the
+// response. It is passed in the context, because those methods do not receive the HTTP request.
 type requestInfo struct {
 	group          string // the group that the request is meant for; "" if it names none
 	forOneKey      bool   // whether the request reads or writes one key, outside any transaction or read snapshot
 	expectsAllKeys bool   // whether the client knows nothing of groups, and so expects a scan to return every group's keys
 	replyHeader    http.Header
-	notifyWaiting  func(why string) // sends the client an interim response that describes the lock that blocks its request
+	notifyWaiting  func(why string) // tells the client, in an interim HTTP response, which lock its request is waiting for
 }
 
 type requestInfoKey struct{}
@@ -35,9 +35,9 @@ func requestInfoOf(ctx context.Context) requestInfo {
 }
 
 // waitNotifier returns a function that tells the client of r why its request is blocked, in an interim response
-// (HTTP 102). The function does nothing unless the request has asked for this with envelope.WaitingHeader,
-// because some clients mistake an interim response for the final one. It also does nothing for a pipelined
-// request, which has no connection of its own.
+// (HTTP 102). Some clients mistake an interim response for the final one, so the function sends it only if the
+// request has the header envelope.WaitingHeader. It also sends nothing for a pipelined request, which has no
+// connection of its own.
 func waitNotifier(w http.ResponseWriter, r *http.Request) func(why string) {
 	return func(why string) {
 		if _, hasConnection := w.(http.Hijacker); hasConnection && r.Header.Get(envelope.WaitingHeader) != "" {
@@ -91,14 +91,16 @@ func (s *Store) admit(ctx context.Context) error {
 	return s.compare(ctx)
 }
 
-// awaitKeys handles a request whose keys are not available; the parameter need names those keys. If they are
-// locked, or frozen by a move, it waits, and returns nil when the request may try again. If they belong to another
-// group, or the groups disagree about their owner, it returns the error or redirect for the client.
+// awaitKeys handles a request that this group cannot serve right now. The parameter need lists the request's keys.
+//
+// If the keys are locked, or frozen by a move, awaitKeys waits, and returns nil when the request can be tried
+// again. If the keys belong to another group, or the groups disagree about who owns them, awaitKeys returns an
+// error or a redirect for the client.
 func (s *Store) awaitKeys(ctx context.Context, state rebalance.State, need mvcc.Txn) error {
 	switch {
 	case state.Waiting:
 		return s.endWait(ctx)
-	case state.Disputes(need), state.Waits(need) && state.Warning() != "": // don't wait for a frozen key if this group has missed an earlier move, because it cannot finish the current move
+	case state.Disputes(need), state.Waits(need) && state.Warning() != "": // a group that has missed an earlier move cannot finish the current one, so its frozen keys would stay frozen: fail instead of waiting
 		return misconfigured("%s", state.Warning())
 	case !state.Owns(need):
 		return s.refuse(ctx, state, need)

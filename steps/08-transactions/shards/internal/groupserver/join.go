@@ -36,13 +36,16 @@ func (s *Store) join(ctx context.Context) error {
 		return err
 	}
 	if s.book != nil {
-		s.book.IdentifyStore(state) // must precede s.compare, because another user's nodes answer our polls only if those carry their store's ID
+		// Give the book the store's ID before s.compare polls the other groups. If another user runs those groups,
+		// they answer only polls that carry this ID.
+		s.book.IdentifyStore(state)
 	}
 	s.joined.Store(true)
 	return nil
 }
 
-// logShardMap finds this group's first shard map, logs it and returns the resulting state.
+// logShardMap gives a new group its initial shard map. It gets the map from findShardMap, appends it to the
+// group's log, and returns the group's resulting state.
 func (s *Store) logShardMap(ctx context.Context) (rebalance.State, error) {
 	shardMap, err := s.findShardMap(ctx)
 	if err != nil {
@@ -63,12 +66,12 @@ func (s *Store) logShardMap(ctx context.Context) (rebalance.State, error) {
 	return state, err
 }
 
-// findShardMap returns the shard map for a group that has none.
+// findShardMap returns the shard map that this group should start with, when its log has none yet.
 //
-// The shard map file may differ from the map in the groups' logs. If the file gave this group keys that another
-// group's log claims, both groups would serve them. So only the first group logs the file's shard map, which
-// creates the store, and the others fetch theirs from the first group. If a group does not answer, the request
-// fails, and the next request tries again.
+// A group cannot simply use the shard map file, because the file might differ from the map in the other groups'
+// logs. Two groups could then serve the same keys. So only the first group in the file takes its map from the
+// file, which creates the store. Every other group fetches the map from the first group. If a group does not
+// answer, the client's request fails, and the next request tries again.
 func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 	file := s.peers.File()
 	if file.Groups[0].Name == s.name {
@@ -88,11 +91,13 @@ func (s *Store) findShardMap(ctx context.Context) (rebalance.ShardMap, error) {
 	return file, unavailable("group %q has no shard map yet; start group %q, with -group: %v", s.name, file.Groups[0].Name, err)
 }
 
-// latestOfOthers runs at the first group, and returns the latest shard map that any other group has, in case the first
-// group has lost its disks. If no group has one, it returns the parameter file, the map from the shard map file.
+// latestOfOthers is called in the first group when that group has no shard map. Either the store is new, or the
+// group has lost its disks. So latestOfOthers asks the other groups, and returns the latest shard map that any of
+// them has. If no group has a map, it returns the one passed in.
 //
-// A group that is not running counts as having no shard map; otherwise the first group could not start alone. So starting
-// the first group on empty disks while the others are stopped creates a second store. Store.compare detects that later.
+// A group that is not running counts as having no shard map. Otherwise the first group could not start alone. This
+// has a cost: if the first group starts on empty disks while the others are stopped, it creates a second store.
+// Store.compare detects that later.
 func (s *Store) latestOfOthers(ctx context.Context, file rebalance.ShardMap) (rebalance.ShardMap, error) {
 	latest, found := file, false
 	for _, g := range file.Groups[1:] {
@@ -110,9 +115,9 @@ func (s *Store) latestOfOthers(ctx context.Context, file rebalance.ShardMap) (re
 	return latest, nil
 }
 
-// fetchIfSameUser asks group g for the report at path, but fails at once if another user's nodes are running at g's
-// addresses. Fetch would keep retrying those nodes, and this node's client would time out without learning
-// why.
+// fetchIfSameUser asks group g for the report at path, but fails at once if another user's nodes are running at
+// g's addresses. Without that check, Peers.Fetch would keep retrying those nodes, and our own client would get a
+// timeout instead of the real reason.
 func (s *Store) fetchIfSameUser(ctx context.Context, g rebalance.Group, path string) (rebalance.Report, error) {
 	if s.book != nil {
 		if err := s.book.CheckUser(g.Name); err != nil && !s.book.Stopped(ctx, g.Name) {
@@ -122,8 +127,8 @@ func (s *Store) fetchIfSameUser(ctx context.Context, g rebalance.Group, path str
 	return s.peers.Fetch(ctx, g, path)
 }
 
-// checkStrays returns an error if this group stores a key that the shard map in j assigns to another group,
-// because no client could reach that key once j was logged.
+// checkStrays returns an error if this group already stores a key that j.ShardMap assigns to another group. If the
+// group adopted that shard map, no client could reach the key any more.
 func (s *Store) checkStrays(ctx context.Context, j rebalance.Join) error {
 	var key string
 	var found bool
@@ -139,14 +144,16 @@ func (s *Store) checkStrays(ctx context.Context, j rebalance.Join) error {
 		s.name, key, j.ShardMap.Owner(key).Name)
 }
 
-// misconfigured returns the 500 error of a node that cannot serve until an operator corrects its flags, files
-// or directories.
+// misconfigured returns an HTTP 500 error. It is used when the node cannot serve until an operator corrects the
+// node's flags, files or directories.
 func misconfigured(format string, args ...any) error {
 	return server.NewProblem(http.StatusInternalServerError, server.CodeFailed, format, args...)
 }
 
-// unavailable returns a 503 error, which makes the client retry. Format another group's error with %v, not %w:
-// that error's HTTP status describes our request to that group, and must not become the status of our client's request.
+// unavailable returns a 503 error, which makes the client retry.
+//
+// To include an error from another group, format it with %v, not %w. That error has its own HTTP status, which
+// must not be passed on to our client.
 func unavailable(format string, args ...any) error {
 	return server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "%s", fmt.Sprintf(format, args...))
 }

@@ -11,16 +11,17 @@ import (
 	"zeyrho/steps/08-transactions/twophase/coordinator"
 )
 
-// Peers gives a node the shard map, and sends its requests to any group, including its own.
+// Peers gives a node the shard map, and lets the node send requests to any group, including the node's own.
 //
-// The shard map says which group has which keys, and every move makes a new one. The initial one is in the
-// shard map file that the node was started with.
+// The shard map says which group has which keys. Every move of keys produces a new shard map. The initial map
+// comes from the shard map file that the node was started with.
 type Peers interface {
 	// File returns the shard map from the shard map file, with ShardMap.Number set to 0.
 	File() rebalance.ShardMap
-	// CheckAsFile returns an error if sm breaks the rules for a shard map file, such as unique names and addresses.
+	// CheckAsFile checks sm by the rules for a shard map file. For example, names and addresses must be unique.
 	CheckAsFile(sm rebalance.ShardMap) error
-	// AddressesOf returns g with its addresses from the shard map file, if the file lists g.
+	// AddressesOf returns g with its addresses replaced by those in the shard map file. If the file does not list
+	// g, it returns g unchanged.
 	AddressesOf(g rebalance.Group) rebalance.Group
 
 	// View returns the groups of the latest shard map that the node has heard of.
@@ -48,9 +49,9 @@ func (v View) indexOf(name string) int {
 	return slices.IndexFunc(v, func(p Peer) bool { return p.Group.Name == name })
 }
 
-// viewWith returns a View that includes both this group and the named group, if that exists. A move may have
-// added either group since this node last updated its shard map. If one is missing, viewWith asks the first
-// group, which plans every move and so has the latest shard map.
+// viewWith returns a View that includes both this group and the named group, if the named group exists. This
+// node's shard map might lack either group, because a recent move can have added it. In that case viewWith updates
+// the map from the first group, which plans every move and so always has the latest shard map.
 func (s *Store) viewWith(ctx context.Context, name string) (View, error) {
 	if err := s.join(ctx); err != nil {
 		return nil, err
