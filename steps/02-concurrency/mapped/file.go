@@ -132,7 +132,7 @@ func create(path string, size int64) error {
 	return nil
 }
 
-// zeros is an io.Reader that returns zero bytes for ever.
+// zeros is an io.Reader that returns an endless stream of bytes with the value 0.
 type zeros struct{}
 
 func (zeros) Read(b []byte) (int, error) {
@@ -211,9 +211,9 @@ func mapFile(f *os.File, size int64) (*mapping, error) {
 
 func (m *mapping) close() error { return os.NewSyscallError("munmap", syscall.Munmap(m.b)) }
 
-// published returns a pointer to the log's length, the only shared word through which processes synchronise. Go's
-// atomic stores and loads are atomic across processes too, because they are processor instructions that
-// act on the shared physical memory.
+// published returns a pointer to the log's length in the mapped file. Processes synchronise through this one word
+// of shared memory. Go's atomic loads and stores work across processes too, because they are processor
+// instructions that act on physical memory.
 func (m *mapping) published() *atomic.Uint64 {
 	return (*atomic.Uint64)(unsafe.Pointer(&m.b[publishedAt]))
 }

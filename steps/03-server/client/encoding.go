@@ -55,7 +55,7 @@ func (w *write) request() request {
 // If the response holds a result, decodeResult sets w.result.
 func (w *write) decodeResult(a answer) (done bool, err error) {
 	switch {
-	case a.status == http.StatusNoContent, a.status == http.StatusCreated: // other servers send 201 for a new key
+	case a.status == http.StatusNoContent, a.status == http.StatusCreated: // ours sends 204, but HTTP also allows 201 for a new key
 		return true, w.settleAsApplied(a)
 	case a.problem.Code == server.CodeConflict && a.problem.Version != nil:
 		w.result = kv.Result{Status: kv.Conflict, Version: *a.problem.Version}
@@ -95,7 +95,8 @@ func (c *Client) openSession(ctx context.Context) (session.ID, error) {
 	case err != nil:
 		return "", again{err: fmt.Errorf("open a session: %w", err)}
 	case a.status != http.StatusCreated:
-		// The server's "it may have happened" is about the session. The write was not sent, so remove those words.
+		// If the server's error says "it may have happened", it refers to opening the session. The write itself
+		// was never sent, so remove those words, which would mislead the caller.
 		why := strings.TrimPrefix(a.problem.Detail, kv.ErrUnknown.Error()+": ")
 		a.problem.Detail = "nothing was written, because no session could be opened: " + why
 		return "", a.refusal()

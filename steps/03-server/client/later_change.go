@@ -32,14 +32,15 @@ func (w *write) decodeChangeResult(a answer) (done bool, err error) {
 	switch {
 	case a.status == http.StatusOK:
 		return true, w.settleAsApplied(a)
-	case a.problem.Code == server.CodeConflict: // every other try gets the same saved answer, so none can be applied
+	case a.problem.Code == server.CodeConflict: // the server saves this refusal and repeats it for every duplicate, so the write can never be applied
 		return true, w.settleAsRefused(a)
 	}
 	return false, nil
 }
 
-// unsent is the error of a write that was never sent, so no duplicate of the write can still be in
-// flight. Step 08's coordinator relies on this guarantee, which a refusal by the server does not give.
+// unsent is the error for a write that was never sent. It guarantees that no duplicate of the write is in flight, and
+// step 08's coordinator relies on that. An error from the server gives no such guarantee: an earlier try of the
+// same write could still arrive.
 type unsent struct{ error }
 
 func (u unsent) Unwrap() error { return u.error }

@@ -13,10 +13,9 @@ type Config struct {
 	Sessions int // how many sessions the store remembers; 0 means 10,000
 }
 
-// Open returns an empty store that is safe for any number of goroutines. When its process ends it loses
-// its data, and the next store's versions start at 1 again. Step 02 did better, because its data was in
-// a file that outlived the process. Step 04's journal keeps the data again, even through a power
-// failure.
+// Open returns an empty store that is safe for any number of goroutines. The data is only in memory. It is lost when
+// the process ends, and the next store's versions start at 1 again. In this respect step 02 did better, because its
+// file outlived the process. Step 04 adds a journal, which keeps the data even through a power failure.
 func Open(c Config) *session.Store {
 	if c.Sessions == 0 {
 		c.Sessions = 10_000

@@ -72,9 +72,9 @@ type File interface {
 // written although it could not write them. Everybody can read those bytes, but no later
 // Sync takes them to the disk unless they are written again.
 type Rewriter interface {
-	// Rewrite writes the file's bytes again, in place, from the given offset to the end. A power failure
-	// cannot harm the bytes that are already on the disk, and the next Sync makes all of
-	// them durable.
+	// Rewrite writes the file's bytes again, in place, from the given offset to the end. The next Sync then
+	// makes all of those bytes durable. A power failure during the rewrite cannot damage bytes that were
+	// already on the disk.
 	Rewrite(from int64) error
 }
 

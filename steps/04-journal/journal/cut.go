@@ -48,10 +48,10 @@ func (j *Journal) oldestIsObsolete(before uint64) bool {
 // that index, without the later entries, and replaces the old file with the copy. The cost grows
 // with the length of the file, but such truncations are rare.
 //
-// One corner case remains. Suppose a client stores the old bytes of this very file as a value,
-// including the frames that were removed. Those frames have valid checksums. If a crash interrupts the
-// write of that value, findProof could take one of them as proof that the write had been synced. Open
-// would then report corruption and refuse to start, but nothing would be lost.
+// One corner case remains. Suppose a client stores the old bytes of this very file as a value. The value then
+// contains the removed frames, with valid checksums. Suppose also that a crash tears the write of that value.
+// Recovery (findProof) could mistake one of the embedded frames for a later write, and conclude that the torn write
+// had been synced. Open would then report corruption and refuse to start, but nothing would be lost.
 func (j *Journal) CutBack(last uint64) error {
 	switch {
 	case j.failed != nil:

@@ -12,13 +12,12 @@ import (
 // before its sync, or that sync failed. A power failure would still lose the entry, so Open makes it
 // durable before anybody relies on it.
 
-// syncRecovered makes everything that Open found durable: the end of the last segment, any
-// truncation, and all file names. It also removes leftovers, the temporary files of unfinished segments.
+// syncRecovered syncs everything that Open found: the end of the last segment, any truncation, and all
+// file names. It also removes the files listed in leftovers, which are temporary files of unfinished segments.
 //
-// The previous process may have ended because a sync failed. Its last entries can then be
-// read, but a sync alone would not write them; see disk.Rewriter. So syncRecovered rewrites the
-// end of the journal. It starts at a known frame boundary, at or before the first entry that no
-// later frame records as synced.
+// The previous process may have ended because a sync failed. Its last entries can then be read, but another
+// sync would not write them to the disk; see disk.Rewriter. So syncRecovered first rewrites every entry that is
+// not known to be synced. The rewrite starts at a frame boundary, at or before the first such entry.
 func (j *Journal) syncRecovered(leftovers []string) error {
 	if f, ok := j.tail.(disk.Rewriter); ok && j.synced < j.Last() {
 		from := j.marks.near(j.last(), j.synced+1)
@@ -31,7 +30,7 @@ func (j *Journal) syncRecovered(leftovers []string) error {
 	}
 	j.synced = j.Last()
 	for _, name := range leftovers {
-		if err := discard(j.disk, name); err != nil { // the file may be gone, if creating the first segment reused its name
+		if err := discard(j.disk, name); err != nil { // the file may be gone already: creating the first segment can reuse the same temporary name
 			return err
 		}
 	}

@@ -2,8 +2,8 @@ package guard
 
 import "zeyrho/steps/05-replication/node"
 
-// An operator may replace a disk, and the node then comes back empty with its old node ID. So that the
-// leader notices, every disk has a random ID, which is in the header of each reply.
+// An operator may replace a disk, and the node then comes back empty with its old node ID. To let the leader
+// notice this, every disk has a random ID, and a follower puts that ID in the header of each reply.
 
 // noteDisk records which disk a follower answers from, and whether that disk is full.
 func (g *Guard) noteDisk(from node.ID, a reply) {
@@ -34,13 +34,15 @@ func (g *Guard) isFromPreviousDisk(from node.ID, a reply) bool {
 //
 // From step 07 on these records are not needed, because the log lists each voter's disk.
 
-// isFromReplacedDisk reports whether the reply comes from a disk that has been replaced, and whose node doesn't know
-// that yet. It returns false for a reply from a later term, because the leader must learn of that term from any disk.
+// isFromReplacedDisk reports whether the sender of the reply is running on an old disk that has since been replaced,
+// and does not know that yet. It returns false if the reply has a later term than this leader's, because
+// the leader must never ignore a later term.
 func (g *Guard) isFromReplacedDisk(from node.ID, a reply) bool {
 	return !a.Forgetful && g.replica.Replacements.Outdated(from, a.Disk) && a.Term <= g.replica.Term
 }
 
-// recordDisk adds a node.Replacement which says that a voter now has this disk, and reports whether one was needed. Only a leader calls it.
+// recordDisk adds a node.Replacement, to record that a voter now has the given disk. It reports whether it added one.
+// It adds none if that disk is already on record, or if the log lists the voters' disks. Only a leader calls it.
 func (g *Guard) recordDisk(voter node.ID, disk uint64) (added bool) {
 	latest := g.replica.Replacements.Of(voter)
 	if g.logListsDisks() || latest.Disk == disk {
@@ -53,9 +55,9 @@ func (g *Guard) recordDisk(voter node.ID, disk uint64) (added bool) {
 // logListsDisks reports whether the membership in the log includes each voter's disk ID, as it does from step 07 on.
 func (g *Guard) logListsDisks() bool { return g.HasVotingDisk != nil }
 
-// learnReplacements merges the records of replaced disks that arrived in a message of the given term. If they show that
-// this node's own disk was replaced, a follower treats its disk as new, and a leader records its disk
-// as the current one.
+// learnReplacements merges records of replaced disks into this node's own records. The parameter term is the term of
+// the message that carried them. The records may show that this node is running on a disk that was replaced. In that
+// case a follower treats the disk as new, and a leader records the disk as its current one.
 func (g *Guard) learnReplacements(term node.Term, records node.Replacements) {
 	g.replica.NoteReplacements(records...)
 	if !g.replica.Replacements.Outdated(g.replica.Self, g.replica.Disk) {
@@ -72,8 +74,9 @@ func (g *Guard) learnReplacements(term node.Term, records node.Replacements) {
 	}
 }
 
-// becomeNewDisk makes this node treat its outdated disk as a new one. It keeps the log, but sets the flags New and Torn, because
-// acknowledged entries may be missing. It changes the disk ID and g.process, so that delayed messages are not taken for new ones.
+// becomeNewDisk makes this node treat its outdated disk as a new one. The node keeps its log. But the log may lack
+// entries that the node has acknowledged, so the flags New and Torn mark it as incomplete. The node also takes a new
+// disk ID and incarnation number (g.process), so that delayed messages from before this call are recognised as old.
 func (g *Guard) becomeNewDisk() {
 	g.replica.Disk = g.replica.Env.Rand() | 1
 	g.replica.New = true

@@ -18,8 +18,9 @@ import (
 // Resolver resolves a HOST:PORT. Outside tests it is net.ResolveTCPAddr, which picks the same IP address as net.Listen.
 type Resolver func(network, address string) (*net.TCPAddr, error)
 
-// CheckOwnName returns an error if address has a host name that resolves to loopback, unless all peers are
-// on this machine too. The parameter flag names the flag that sets the address, for the error message.
+// CheckOwnName returns an error if the host name in the given address resolves to a loopback address, which other
+// machines cannot reach. It allows that if all peers are on this machine too. The parameter flag is the name of the
+// command-line flag that sets the address; the error message quotes it.
 func (f *Flags) CheckOwnName(flag, address string, resolve Resolver) error {
 	name, port, _ := net.SplitHostPort(address)
 	isMeant := net.ParseIP(name) != nil || strings.HasSuffix("."+name, ".localhost")
@@ -34,7 +35,8 @@ func (f *Flags) CheckOwnName(flag, address string, resolve Resolver) error {
 		"or correct /etc/hosts. If all nodes are on this machine, write 127.0.0.1 for %[1]s", name, ip, address, flag, port)
 }
 
-// hasOnlyLocalPeers reports whether all other nodes in -peers have loopback addresses. It is false if there are none, because remote nodes may join later.
+// hasOnlyLocalPeers reports whether all other nodes in -peers have loopback addresses. It returns false if -peers
+// lists no other nodes, because remote nodes may join later.
 func (f *Flags) hasOnlyLocalPeers(resolve Resolver) bool {
 	others := f.Others()
 	return len(others) > 0 && !slices.ContainsFunc(others, func(id node.ID) bool { return resolve.loopbackOf(f.Peers[id]) == nil })

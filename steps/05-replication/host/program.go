@@ -23,15 +23,16 @@ type Step struct {
 	Port    int                         // default port for clients
 	Segment int64                       // default size of a journal file, in bytes
 	Kinds   []reflect.Type              // the types of the messages between nodes
-	Levels  []replication.Level         // read levels in addition to replication.Levels
+	Levels  []replication.Level         // the read levels that this step supports besides those in replication.Levels
 	Flags   func(*flag.FlagSet, *Flags) // adds the step's own flags
-	Open    func(*Host) error           // opens a node with Host.World, and stores it in Host.Node
+	Open    func(*Host) error           // opens the step's node with the arguments from Host.World, and stores the node in Host.Node
 
 	command string // the command that starts the program, as messages show it
 }
 
-// Program returns the step's program, which serves one node or opens a shell on several. The parameter command
-// is how the program is started, such as "go run ./steps/05-replication"; usage texts and errors quote it.
+// Program returns the step's program, which either serves one node or opens a shell on a cluster. The parameter
+// command is what the user types to start the program, such as "go run ./steps/05-replication". Usage texts and
+// error messages quote it.
 func (s Step) Program(command string) program.Program {
 	s.command = command
 	f := new(Flags)

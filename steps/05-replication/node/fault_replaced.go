@@ -18,7 +18,7 @@ type Replacement struct {
 	Voter ID     `json:"voter"`
 	Disk  uint64 `json:"disk"`
 	Term  Term   `json:"term"`  // the term of the leader that recorded the replacement
-	Count uint64 `json:"count"` // a sequence number: of two records from one term, the higher is the later
+	Count uint64 `json:"count"` // a sequence number; if two records have the same Term, the one with the higher Count is later
 }
 
 // Replacements has the latest known Replacement of each voter. Outgoing messages share the slice, so

@@ -2,8 +2,9 @@ package node
 
 import "encoding/binary"
 
-// This file only supports old data; it is not part of the lesson. A file "epoch" from an earlier
-// release has 32 bytes and no Owner, and its Step may be 0. Open accepts it and fills in both fields.
+// This code only supports old data directories; it is not part of the lesson. In earlier releases, the file
+// "epoch", which holds the HardState, had 32 bytes. It lacked the field Owner, and its field Step could be 0. Open
+// accepts such a file and fills in both fields.
 
 const oldFileSize = 32
 
@@ -20,8 +21,8 @@ func widenOldFile(b []byte) []byte {
 	return withChecksum(binary.LittleEndian.AppendUint16([]byte(fields), 0))
 }
 
-// ownerOfOldFile returns the node that wrote an old epoch file, which has no Owner, or 0 if that is
-// unknown. Only a leader's file reveals its owner: a node that leads term 2.n3 must be n3.
+// ownerOfOldFile works out which node wrote an old "epoch" file, since the old format has no Owner field. That is
+// possible only if the node was the leader: the leader of term 2.n3 must be n3. Otherwise ownerOfOldFile returns 0.
 func (s HardState) ownerOfOldFile() ID {
 	if !s.Leads {
 		return 0

@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// The ways in which a directory can differ from how its node left it. inspect stores one of them in state.change.
+// These errors say how a directory differs from the state in which its node left it. inspect stores one in state.change.
 var (
 	errCopy        = errors.New("the directory is a copy (or on a file system that renumbers its inodes, such as FAT)")
 	errChanged     = errors.New("the log's files have changed since the node stopped")
@@ -29,11 +29,12 @@ type state struct {
 	hasMark  bool
 	hasEpoch bool
 	sizes    map[string]int64 // the present size of each journal file and snapshot
-	stopped  map[string]int64 // the sizes at the last clean stop; nil if the node has started since
-	change   error            // errCopy, errChanged, errNoMark or errDamagedMark; nil if the directory is as its node or Restore left it
+	stopped  map[string]int64 // the sizes of those files when the node last stopped cleanly; nil if the node has started since
+	change   error            // how the directory has changed since the node or Restore last used it, such as errCopy; nil if it has not
 }
 
-// isEmpty reports whether the directory has no data. That includes one marked NoHistory, whose node has never received an entry.
+// isEmpty reports whether the directory has no data. A directory also counts as empty if its node has started but
+// has not joined a cluster yet (NoHistory).
 func (s state) isEmpty() bool { return (len(s.sizes) == 0 && !s.hasEpoch) || s.History == NoHistory }
 
 // hasEntries reports whether the log has any entries.
@@ -53,7 +54,7 @@ func inspect(d Disk) (s state, err error) {
 	}
 
 	switch err := s.readMark(d); {
-	case errors.Is(err, fs.ErrNotExist), s.History == NoHistory && s.hasEntries(): // an empty node's "origin" beside log entries means that they were copied in by hand
+	case errors.Is(err, fs.ErrNotExist), s.History == NoHistory && s.hasEntries(): // "origin" is missing, or says that the node is empty although there are entries, which someone must have copied in
 		if s.History == NoHistory {
 			s.stopped = nil
 		}
@@ -68,8 +69,9 @@ func inspect(d Disk) (s state, err error) {
 	}
 	s.hasMark = true
 
-	// In the oldest format, "origin" itself holds the file sizes at the last stop. If stamp-a exists too, a node has
-	// started since, but failed to replace "origin" on a full disk. Those sizes are then out of date, so don't compare them.
+	// In the oldest format, the file "origin" itself holds the sizes of the log's files at the last stop. A node that
+	// starts on such a directory creates the file "stamp-a", and then rewrites "origin" in the new format. If the disk
+	// is full, the rewrite can fail. The old "origin" then remains beside "stamp-a", and its sizes are out of date.
 	hasStarted := s.Stamp == "" && slices.Contains(names, stampA)
 
 	now, err := d.Identify(cmp.Or(s.Stamp, markFile))
@@ -84,8 +86,9 @@ func inspect(d Disk) (s state, err error) {
 	return s, nil
 }
 
-// readMark reads the files "origin" and "stopped". The oldest format has only "origin". There, that file also
-// holds the sizes of the log's files, and its own inode detects a copy, because there is no stamp file.
+// readMark reads the files "origin" and "stopped" into s. A directory in the oldest format has only "origin", which
+// then also holds the sizes of the log's files. That format detects a copied directory by the inode of "origin"
+// itself, whereas the current format uses the inode of a separate stamp file.
 func (s *state) readMark(d Disk) error {
 	var stored struct {
 		mark
@@ -104,7 +107,8 @@ func (s *state) readMark(d Disk) error {
 	return cmp.Or(markErr, stoppedErr)
 }
 
-// checkContents returns an error if the directory can be neither started nor restored, even with -force.
+// checkContents returns an error if the directory is unusable: no node can start on it, and it cannot be restored
+// as a backup, even with -force.
 func (s state) checkContents() error {
 	if errors.Is(s.change, errNoMark) && !s.hasEpoch {
 		return errNoNode
@@ -112,8 +116,9 @@ func (s state) checkContents() error {
 	return s.checkLeftovers()
 }
 
-// checkLeftovers returns an error if a backup was copied into a directory that still held newer log files. A newer snapshot among them
-// would undo the restore.
+// checkLeftovers returns an error if the directory holds a backup mixed with log files that are not part of the backup.
+// That happens if a backup is copied over a node's old directory. If one of the leftover files were a newer
+// snapshot, the node would load it instead of the backup's data.
 func (s state) checkLeftovers() error {
 	if !errors.Is(s.change, errCopy) || s.stopped == nil {
 		return nil
@@ -126,7 +131,8 @@ func (s state) checkLeftovers() error {
 	return nil
 }
 
-// isUnclean reports whether the directory's node was running when it was copied, or had crashed.
+// isUnclean reports whether the directory lacks a clean shutdown: its node crashed, or was still running when the
+// directory was copied.
 func (s state) isUnclean() bool {
 	switch {
 	case s.Token != "":

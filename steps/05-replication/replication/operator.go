@@ -11,8 +11,9 @@ import (
 
 // In this step an operator chooses every leader: the first by creating the cluster, and each later one by promoting it.
 
-// Promote makes this node the leader, in a term later than any it has heard of. Entries that its
-// log lacks are lost, so the operator must choose the most up-to-date log of a majority. Step 07 automates that.
+// Promote makes this node the leader, in a term later than any it has heard of. Any entry that this node's log lacks
+// is lost. So the operator must compare the logs of a majority of the nodes, and promote the node whose log is the
+// most up to date. Step 07 automates that.
 func (r *Replication) Promote() error {
 	switch {
 	case r.Leads:

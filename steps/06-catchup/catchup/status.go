@@ -32,12 +32,12 @@ func (c *Catchup) endSave(err error) {
 	}
 }
 
-// endFetch records that a snapshot has been fetched and verified. After an error, it removes the file.
+// endFetch records that fetching and verifying a snapshot has ended. If err is not nil, it removes the fetched file.
 func (c *Catchup) endFetch(err error) {
 	c.checking = false
 	c.NextChunk = ChunkRequest{}
 	c.Status.Failed = err
 	if err != nil {
-		c.Snapshots.disk.Remove(snapshot.Received) // the next attempt may need its space
+		c.Snapshots.disk.Remove(snapshot.Received) // free the disk space for the next attempt
 	}
 }

@@ -19,7 +19,8 @@ func SnapshotChanges(c *catchup.Catchup) host05.ChangeReporter {
 	}
 }
 
-// MemberChanges reports each change in the membership list, which it gets by calling the function members.
+// MemberChanges returns a reporter of changes in the membership list. The reporter calls the given function to get
+// the current list.
 func MemberChanges(members func() []snapshot.Member) host05.ChangeReporter {
 	var told []snapshot.Member
 	return func() string {

@@ -16,8 +16,8 @@ func SnapshotFlags(fs *flag.FlagSet, c *catchup.Config) {
 	fs.Uint64Var(&c.Keep, "keep", 1000, "keep `N` entries that the snapshot covers, for followers that are a little behind")
 }
 
-// SnapshotStatus returns a function that adds to the node's status the snapshot on the disk, and those being sent or received.
-// It tracks those transfers by watching the messages that h sends.
+// SnapshotStatus returns a function that adds snapshot details to the node's status. The details cover the snapshot on
+// the disk, and any snapshots being sent or received. Transfers are tracked by watching the messages that h sends.
 func SnapshotStatus(h *host05.Host, c *catchup.Catchup) func(host05.Status) {
 	all := transfers{}
 	h.OnSend(func(m node.Message) { all.record(m, c.Replica.Now) })

@@ -60,9 +60,9 @@ func votersOf(members []snapshot.Member) []Voter {
 	return voters
 }
 
-// commitVoters returns the voters that count for a commit. These are the ordinary voters, except while there is
-// only one, as in a new cluster. That node would be a quorum by itself, and could commit entries that no other
-// node has. So in that case the initial members from the flags count too, with whichever disks they have.
+// commitVoters returns the voters that count for a commit. Normally these are just the voters. But a new cluster
+// has only one voter at first. That node would be a quorum by itself, and could commit entries that no other
+// node has. So while there is only one voter, the other initial members count too, whichever disks they have.
 func commitVoters(members []snapshot.Member) []Voter {
 	voters := votersOf(members)
 	if len(voters) != 1 {
@@ -77,8 +77,9 @@ func commitVoters(members []snapshot.Member) []Voter {
 	return voters
 }
 
-// isPendingInitialVoter reports whether member is one of the cluster's initial members and is meant to vote, but has
-// no disk ID recorded yet. An initial member is recognised by its empty address, since its address comes from the flags.
+// isPendingInitialVoter reports whether the given member is one of the cluster's initial members, and is still waiting
+// to become a voter. The log lists no address for an initial member, because the flags supply that address. So
+// an empty address identifies such a member.
 func isPendingInitialVoter(member snapshot.Member) bool {
 	futureVoter := member.Voter && member.Disk == 0
 	namedByFlags := member.Peer == ""
@@ -93,7 +94,7 @@ func has(voters []Voter, id node.ID, disk uint64) bool {
 	})
 }
 
-// Majority reports whether some is a quorum: whether it includes more than half of the voters.
+// Majority reports whether the second list of nodes includes more than half of the voters, and so is a quorum.
 func Majority(voters, some []Voter) bool {
 	votes := 0
 	for _, s := range some {

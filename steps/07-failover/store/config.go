@@ -20,15 +20,15 @@ type Config struct {
 	Peers       []node.ID         // the other initial members of a new cluster
 	Catchup     catchup.Config
 	Timeout     time.Duration // the election timeout: how long a leader may be silent before it is replaced; default 500 ms
-	Lease       time.Duration // the longest read lease that this node grants as a follower, or uses as an elected leader
+	Lease       time.Duration // the maximum length of a read lease, both when this node grants one as a follower and when it uses one as the leader
 
-	// NewElector makes the module that takes the election's place, such as a control plane's agent.
-	// nil means that the nodes elect their leader.
+	// NewElector creates a module that chooses the leader in place of elections, such as the agent of a control plane.
+	// If NewElector is nil, the nodes elect their leader.
 	NewElector func(*Node) Elector
 
-	// ForceNew is the ID of a cluster that has lost its quorum for good. If the disk belongs to
-	// that cluster, this node leaves it and becomes the only member of a new one. Writes that it
-	// lacks are lost. On any other disk, ForceNew does nothing.
+	// ForceNew is the ID of a cluster that has permanently lost its quorum. If this node's disk belongs to that
+	// cluster, the node becomes the only member of a new cluster. Any writes that the node lacks are lost.
+	// On any other disk, ForceNew does nothing.
 	ForceNew string
 }
 

@@ -27,10 +27,10 @@ import (
 // Map wraps an mvcc.Map, so that it can take part in two-phase commit.
 //
 // Invariants:
-//   - Everything it knows about a transaction across groups is in a transaction record. That is a key
+//   - All that the Map knows about a multi-group transaction is in a transaction record. The record is a key
 //     of the tree, recordKey(ID), so it is in every snapshot, but no client can name it.
-//   - The fields Open and index are derived from the records. Thanks to them, applying an entry looks only at the
-//     transactions that block it.
+//   - The fields Open and index are derived from the records. They let the Map find the transactions that block
+//     an entry without scanning all records.
 //   - The keys that a prepared transaction has read, or will write, do not change until it ends.
 type Map struct {
 	*mvcc.Map
@@ -99,9 +99,11 @@ func (m *Map) ApplyEntry(v kv.Version, e Entry) kv.Result {
 	}
 }
 
-// Needs returns the keys that e would read, write or lock if it were applied at version v, so that a wrapper such as
-// rebalance.Map can check that it owns them. It reports false if there is nothing to check: either e only ends a
-// transaction, or its transaction already has a record, which determines the answer.
+// Needs returns the keys that e would read, write or lock if it were applied at version v. A wrapper such as
+// rebalance.Map uses the result to check that this group owns those keys.
+//
+// The result ok is false if there is nothing to check. That is so if e only ends a transaction, or if the
+// transaction already has a record, which alone determines the answer.
 func (m *Map) Needs(v kv.Version, e Entry) (need mvcc.Txn, ok bool) {
 	if e.txn != nil {
 		return *e.txn, true
@@ -139,14 +141,15 @@ func (m *Map) applyRequest(v kv.Version, req Request) kv.Result {
 		case Forget:
 			return m.forget(v, req, rec)
 		default:
-			// Only a bug leads here. A refusal would be worse than a panic: clients would see it, and a fixed
-			// program would then replay the same entry with a different result.
+			// Only a bug leads here. Refusing the request would be worse than a panic. Clients would see the refusal,
+			// but once the bug was fixed, replaying the log would give the same entry a different result.
 			panic("applyRequest has no case for " + string(req.Do))
 		}
 	})
 }
 
-// isInDoubt reports whether the transaction with that ID is prepared here, and waits for its primary's decision.
+// isInDoubt reports whether the given transaction is in doubt: prepared in this group, and still waiting for the
+// primary's decision.
 func (m *Map) isInDoubt(id string) bool {
 	open, _ := m.Find(id)
 	return open.Do == Prepare

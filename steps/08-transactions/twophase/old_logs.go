@@ -10,14 +10,14 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// Older logs hold requests as JSON. A replay must always produce the same state, so those entries keep the
-// rules under which they were written.
+// Logs written by older releases hold requests as JSON. Replaying a log must always produce the same state, so each
+// of those entries is still applied by the rules of the release that wrote it.
 
-// jsonPrefix precedes a request that is in the log as JSON.
+// jsonPrefix is the start of every log entry that holds a request as JSON.
 var jsonPrefix = []byte("part ")
 
-// OldRecord returns the log entry that older releases wrote for a request whose JSON is given. As those releases did,
-// it strips any byte order mark.
+// OldRecord takes a request as JSON, and returns the log entry that older releases wrote for that request. Like those
+// releases, it strips any byte order mark.
 func OldRecord(text []byte) []byte {
 	return slices.Concat(jsonPrefix, bytes.TrimPrefix(text, []byte("\ufeff")))
 }
@@ -25,9 +25,9 @@ func OldRecord(text []byte) []byte {
 // These actions appear only in logs that older releases wrote.
 const (
 	oldPromise Action = "promise" // the old name of Prepare
-	oldDecide  Action = "decide"  // the old name of a Commit sent to the primary group, which carries Request.Txn
-	oldKeep    Action = "keep"    // the old name of a Commit sent to a prepared participant, which has no Request.Txn
-	oldCancel  Action = "cancel"  // the old form of Abort; unlike Abort, it is refused if the transaction is already prepared
+	oldDecide  Action = "decide"  // the old name for the Commit that goes to the primary group; this request includes the writes (Request.Txn)
+	oldKeep    Action = "keep"    // the old name for the Commit that goes to a prepared participant; this request has no Request.Txn
+	oldCancel  Action = "cancel"  // the old form of Abort; a group refuses "cancel" if it has already prepared the transaction
 )
 
 var translations = map[Action]Action{oldPromise: Prepare, oldDecide: Commit, oldKeep: Commit, oldCancel: Abort}
@@ -64,7 +64,7 @@ func decodeOldEntry(text []byte) (Entry, error) {
 		req.Txn = nil // older releases ignored Txn in these requests
 		return Entry{request: req, oldJSON: text}, nil
 	}
-	if !req.hasRightFields() { // only a newer release could have written such a request, so report it as unreadable
+	if !req.hasRightFields() { // no older release logged such a request, so a newer one must have; report the entry as unreadable
 		return Entry{}, unreadable(fmt.Errorf("unknown action %+.20q", req.Do))
 	}
 	return Entry{request: req}, nil
@@ -75,8 +75,8 @@ func (m *Map) applyOlder(v kv.Version, e Entry) kv.Result {
 	return m.applyAndIndex(e.request, func(rec txnRecord) kv.Result { return m.applyOlderRules(v, e.request, rec, e.oldJSON) })
 }
 
-// applyOlderRules applies req as older releases did. They did not check that a repeated ID came with the same
-// contents, and they deleted the transaction record after oldKeep or Forget.
+// applyOlderRules applies req as older releases did. Those releases did not compare the contents of two requests
+// with the same ID. They also deleted the transaction record after oldKeep or Forget.
 func (m *Map) applyOlderRules(v kv.Version, req Request, rec txnRecord, text []byte) kv.Result {
 	key := recordKey(req.ID)
 	switch {
@@ -101,8 +101,9 @@ func (m *Map) applyOlderRules(v kv.Version, req Request, rec txnRecord, text []b
 	return m.applyAndSave(v, *req.Txn, kv.Put(key, []byte(req.Do)))
 }
 
-// The functions below read transaction records in the old format, which applyOlderRules writes and older
-// snapshots contain: a prepare as JSON, or the word "decide" or "cancel" without a checksum.
+// The functions below read transaction records in the old format. Older snapshots contain such records, and
+// applyOlderRules still writes them. An old record is either a prepare request as JSON, or just the word
+// "decide" (committed) or "cancel" (aborted), without a checksum.
 
 // parseOlderRecord parses an item's value as a transaction record in the old format. It does not fill in
 // txnRecord.request.
@@ -117,11 +118,12 @@ func parseOlderRecord(it kv.Item) txnRecord {
 	}
 }
 
-// fitsOlderOutcome reports whether req may be a duplicate of the request that left a "committed" record in the old format.
-// Such a record has no checksum to compare with req. But only a commit at the primary left one, so req must be a commit.
+// fitsOlderOutcome reports whether req could be a duplicate, given that its transaction has a "committed" record in the
+// old format. Such a record has no checksum to compare with req. But only a commit request ever wrote such a
+// record, so any commit counts as a duplicate, and no other request does.
 func fitsOlderOutcome(req Request) bool { return req.Do == Commit }
 
-// decodeOlderPrepared returns the prepare that an older record holds as JSON.
+// decodeOlderPrepared decodes the prepare request in an old-format transaction record, whose value is JSON.
 func decodeOlderPrepared(value []byte) Request {
 	req, _ := decodeJSON(value) // cannot fail: the same JSON was decoded when its entry was applied
 	req.Txn = new(req.Share())

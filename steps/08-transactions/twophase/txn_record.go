@@ -6,12 +6,13 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// A group that has said yes to a transaction must remember that, through a crash or a change of
-// leader. So it writes a transaction record: a key in its own map, which no client can see. Like any
-// other key, it is on every node and in every snapshot.
+// A group that has voted yes on a transaction must remember its vote, even after a crash or a change of
+// leader. So it writes a transaction record: a key in its own map, hidden from clients. Like any
+// other key, the record is on every node of the group and in every snapshot.
 //
-// Here the transaction T7 pays zoe, in group b, from an account in group a, the primary. Its requests have an
-// Idempotency-Key, so b needs no record to recognise a late duplicate of the prepare:
+// In this example, transaction T7 moves money from an account in group "a" (the primary) to zoe, in group "b".
+// T7's requests have an Idempotency-Key, so the session table of "b" recognises a late duplicate of the
+// prepare. That is why "b" can delete its record when it commits:
 //
 //	request        a's record   b's record
 //	prepare to b   none         prepared: "put zoe 110, if a commits"; zoe is locked
@@ -19,7 +20,7 @@ import (
 //	commit to b    committed    none; zoe is written and unlocked
 //	forget to a    none         none
 //
-// If the coordinator dies halfway, b's record says whom to ask, and a's record has the answer.
+// If the coordinator dies halfway, b's record names the primary, and the primary's record has the outcome.
 
 // recordKey returns the key under which the record of the transaction with that ID is stored.
 func recordKey(id string) string { return hidden + id }
@@ -39,7 +40,7 @@ type txnRecord struct {
 	state   state
 	version kv.Version // the version at which the record was written
 	request Request    // the prepare or hold request, while the state is prepared
-	sum     []byte     // a checksum of the request's contents, once the transaction has ended: see isAbout
+	sum     []byte     // once the transaction has ended, a checksum of its request, to tell a duplicate from a reused ID: see isAbout
 }
 
 // recordOf returns the record of the transaction with that ID.
@@ -55,7 +56,8 @@ func (m *Map) recordOf(id string) txnRecord {
 	return txnRecord{}
 }
 
-// recordPrepared returns the command that records req, a prepare or a hold, and so locks its keys.
+// recordPrepared returns the command that stores req, a prepare or a hold (read lock), as a transaction record.
+// The keys of req stay locked for as long as the record holds req.
 func recordPrepared(req Request) kv.Command { return kv.Put(recordKey(req.ID), req.Record()) }
 
 // recordOutcome returns the command that records the outcome of req's transaction: committed or aborted.
@@ -63,12 +65,13 @@ func recordOutcome(req Request, outcome state) kv.Command {
 	return kv.Put(recordKey(req.ID), fmt.Appendf(nil, "%s %s", outcome, checksum(req)))
 }
 
-// recordEnd returns the command that ends req, a prepare or a hold, and so unlocks its keys.
+// recordEnd returns the command that deletes or overwrites the record of req, a prepare or a hold (read lock).
+// Applying the command unlocks the keys of req.
 //
-// Suppose a delayed duplicate of T7's prepare reaches b after T7 has committed. If b knew nothing of T7, it
-// could prepare again, and write zoe a second time. A duplicate with an Idempotency-Key never gets that far,
-// because the session table answers it, so the record can be deleted. Otherwise the outcome must stay, to stop
-// the duplicate.
+// Suppose a delayed duplicate of a prepare arrives after its transaction has committed. A group that had forgotten
+// the transaction could prepare it again, and apply its writes a second time. If the prepare has an
+// Idempotency-Key, the session table stops the duplicate, so the record can be deleted. Otherwise the record
+// must stay and hold the outcome, because nothing else would stop the duplicate.
 func recordEnd(req Request, outcome state) kv.Command {
 	if req.Numbered {
 		return kv.Delete(recordKey(req.ID))

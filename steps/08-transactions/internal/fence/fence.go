@@ -20,7 +20,7 @@ import (
 var ErrStale = errors.New("stale fencing token")
 
 // Guard protects a store from clients that have lost a lock, by checking their fencing tokens. It is safe for
-// concurrent use. It keeps the highest token that it has seen only in memory, so a new Guard accepts any token.
+// concurrent use. The highest token seen so far is not persisted, so a new Guard accepts any token at first.
 type Guard struct {
 	store kv.Store
 
@@ -34,8 +34,8 @@ func New(s kv.Store) *Guard { return NewWith(s, new(sync.Mutex)) }
 // NewWith is like New, but the guard uses mu as its mutex. A test can pass its own Locker to pause a call.
 func NewWith(s kv.Store, mu sync.Locker) *Guard { return &Guard{store: s, mu: mu} }
 
-// Do applies c on behalf of a lock holder. The parameter token is the version that the lock's key got when that
-// client took the lock. Do fails with ErrStale if the guard has already seen a higher token.
+// Do applies c on behalf of a lock holder. The parameter token is the holder's fencing token: the version of the
+// write with which it took the lock. Do fails with ErrStale if the guard has already seen a higher token.
 func (g *Guard) Do(ctx context.Context, token kv.Version, c kv.Command) (kv.Result, error) {
 	if token == 0 {
 		return kv.Result{}, fmt.Errorf("%w token: 0 is the version of a lock that nobody holds", kv.ErrInvalid)

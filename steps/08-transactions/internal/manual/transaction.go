@@ -22,7 +22,7 @@ type state int
 
 const (
 	undecided state = iota // every group that was asked has voted yes
-	refused                // the primary rejected the commit without logging an outcome, so a delayed duplicate of that request may still commit
+	refused                // the primary returned an error for the commit but logged no outcome; a delayed duplicate of the commit could still succeed
 	unknown                // the primary did not answer the commit, so the outcome is not known
 	committed
 	aborted
@@ -47,7 +47,7 @@ type transaction struct {
 	name    string
 	id      string // the name plus a random suffix, because another shell may have used the same name
 	primary string
-	asked   map[string]*mvcc.Txn // for each group that may have prepared the transaction, the write that it was sent
+	asked   map[string]*mvcc.Txn // the write sent in each prepare request, by group; includes groups that did not answer
 	state   state
 
 	usedSinceBegin bool // whether a prepare, commit or abort has named this transaction since the last "begin"
@@ -163,7 +163,7 @@ func (c *coordinator) sendAbort(ctx context.Context, r request, out io.Writer) e
 	case t.state == refused:
 		return c.abortAtPrimary(ctx, t, out)
 	}
-	t.state = aborted // safe: only this shell could commit the transaction, and now it never will
+	t.state = aborted // no need to ask the primary: only this shell can commit the transaction, and it has not done so
 	return c.tell(ctx, r.group, t, twophase.Abort, out)
 }
 
@@ -194,7 +194,7 @@ func (c *coordinator) tell(ctx context.Context, group string, t *transaction, ou
 	return nil
 }
 
-// find returns the transaction that r, a commit or an abort, is about.
+// find returns the transaction that the commit or abort request r names.
 func (c *coordinator) find(r request) (*transaction, error) {
 	t := c.byName[r.name]
 	switch {

@@ -11,7 +11,7 @@ import (
 // placement returns the number of the group that holds a key. The first group is 0.
 type placement func(key string) int
 
-// hash maps a string to a uniformly distributed number, even if the strings are similar.
+// hash maps a string to a uniformly distributed number. Similar strings get unrelated numbers.
 func hash(s string) uint64 {
 	sum := sha256.Sum256([]byte(s))
 	return binary.BigEndian.Uint64(sum[:])

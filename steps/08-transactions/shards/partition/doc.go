@@ -16,8 +16,9 @@
 //	               {"move": 1, "do": "drop"}                              to b
 //	               {"move": 1, "do": "done"}                              to a
 //
-// A group that was restored from a backup answers 503 until it has heard from the others. If it has lost a move, or comes
-// from another store, it answers 500 for the keys whose owner is disputed, and has a "warning" in its /status:
+// A group that was restored from a backup answers 503 until it has heard from the other groups. It may then
+// disagree with them about who owns some keys: its backup may predate a move, or come from another store. In that case
+// the group answers 500 for those keys, and has a "warning" in its /status. These routes resolve the disagreement:
 //
 //	POST /rejoin               {"group": "b"}   to b: ask the others again, and take their shard map
 //	GET  /layout/aside?skip=0  the keys that b's rejoin has quarantined, at most 1,000 or 1 MiB at a time

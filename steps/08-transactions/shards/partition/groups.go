@@ -45,8 +45,8 @@ func (all Groups) of(key string) int {
 	return firstAfter - 1
 }
 
-// overlaps reports whether the i-th group's key range overlaps r. Even if r is empty, it is true for at least
-// one group.
+// overlaps reports whether the i-th group's key range overlaps r. Every range overlaps at least one group, even a
+// range that can contain no keys.
 func (all Groups) overlaps(i int, r kv.Range) bool {
 	start := max(r.Prefix, r.After)
 	endsBefore := i+1 < len(all) && all[i+1].From <= start

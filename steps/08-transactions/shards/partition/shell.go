@@ -32,7 +32,7 @@ It is for a group that has gone back in time, or comes from another store: "grou
 Keys that it does not own are quarantined; GET /layout/aside shows them. Keys
 that it has lost stay lost, so look for its latest directories first.`
 
-// reportTimeout is how long the shell waits for a group's report when the command can continue without it.
+// reportTimeout is how long the shell waits for a group to report its state, if the command can continue without the report.
 const reportTimeout = 2 * time.Second
 
 // Verbs returns the shell commands for sharding: groups, move and rejoin.
@@ -110,9 +110,9 @@ func (c *Client) reports(ctx context.Context) []rebalance.Report {
 	return reports
 }
 
-// awaitWarningsCleared waits until no group still reports a disagreement with g, but no longer than reportTimeout.
-// The other groups notice that g has rejoined only when they next compare states, and until then they refuse
-// every phase of a move.
+// awaitWarningsCleared waits, for at most reportTimeout, until the other groups have noticed that group g has rejoined.
+// They notice only when they next compare their sharding state with g's. Until then they still report a
+// disagreement with g, and refuse every phase of a move.
 func (c *Client) awaitWarningsCleared(ctx context.Context, g Group) {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
@@ -161,8 +161,8 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	return unfinished
 }
 
-// describe returns a description of a planned move: its key range, source and destination. It asks the source group,
-// which may have frozen fewer keys than the plan names.
+// describe returns a description of a planned move: its key range, source and destination. It gets the key range from
+// the source group, because that group may have frozen only part of the planned range.
 func (c *Client) describe(ctx context.Context, m rebalance.Move) string {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()

@@ -14,8 +14,9 @@ import (
 // WhileHeld returns nil, those keys did not change during that call. If a group has aborted its hold, the error is
 // a *mvcc.Conflict. The groups must be in the order of their keys.
 //
-// The caller may leave one group out, if it reads that group first. To read groups A and B: lock B, read both, unlock B.
-// A single request reads A at one instant, and B was locked at that instant, so the two answers are consistent.
+// One group needs no hold, provided that the function read starts with that group. To read groups A and B: lock B,
+// read A, read B, unlock B. A single request reads A at one instant. B's keys stay unchanged from before that
+// instant until they are read, so the two answers are consistent.
 func WhileHeld(ctx context.Context, groups []Participant, read func() error) error {
 	id := rand.Text()
 
