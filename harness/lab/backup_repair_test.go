@@ -1,6 +1,7 @@
 package lab_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -113,4 +114,26 @@ func TestADowngradeCanBeCalledOff(t *testing.T) {
 	out := typeInto(t, config, "get k")
 	require.Contains(t, out, `"v", version`)
 	require.NotContains(t, out, "Restored")
+}
+
+// Neither the new node's -peers nor the leader's names the other. Only POST /members connects them.
+func TestARestoredClusterFillsANodeThatKnowsOnlyItself(t *testing.T) {
+	config := lab.Config{Program: build(t, "07-failover"), Level: lab.Elects}
+	original := newSite(t, config, []string{"k"})
+	original.start()
+	original.write("saved")
+	original.stop()
+	restored := newSite(t, config, original.keys)
+	replaceDir(t, restored.dir, original.dir)
+	restored.start()
+
+	port := restored.ports[0] + 3
+	peer := fmt.Sprint("127.0.0.1:", port+100)
+	added := exec.CommandContext(t.Context(), config.Program,
+		"-serve", "-id", "4", "-dir", t.TempDir(), "-listen", fmt.Sprint("127.0.0.1:", port), "-peers", "4="+peer)
+	require.NoError(t, added.Start())
+	t.Cleanup(func() { added.Wait() })
+
+	soon(t, "200 OK", func() string { return restored.ask("POST", "/members", fmt.Sprintf(`{"id": 4, "peer": %q}`, peer)) })
+	soon(t, "200 OK saved", func() string { return askAt(t, port, "GET", "/kv/k?read=stale", "") })
 }

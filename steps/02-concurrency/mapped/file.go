@@ -68,7 +68,7 @@ func openOwnFile(path string, size int64) (*os.File, error) {
 	if err != nil {
 		return nil, place.Explain(err, path)
 	}
-	if err := place.CheckOwner(path); err != nil { // another user may have created it since the first check
+	if err := place.CheckOwner(path); err != nil { // another user may have created the file since the first check
 		f.Close()
 		return nil, err
 	}

@@ -32,7 +32,7 @@ func paceGarbage(before int) {
 	if live[0].Value.Uint64() < smallHeap {
 		percent = 400
 	}
-	if percent != before { // call SetGCPercent only for a change, because each call pauses all goroutines
+	if percent != before { // call SetGCPercent only if the percentage has changed, because each call pauses all goroutines
 		debug.SetGCPercent(percent)
 	}
 	runtime.AddCleanup(new(*byte), paceGarbage, percent)

@@ -116,7 +116,7 @@ type terminal struct {
 }
 
 // maxRemembered is the length of the longest line that goes into the command history, in bytes.
-// Package liner cannot read back lines longer than 4 KiB.
+// It must stay below 4 KiB, because package liner cannot read back longer lines.
 const maxRemembered = 1 << 10
 
 func newTerminal(prompt func() string, complete liner.Completer) *terminal {

@@ -28,10 +28,10 @@ import (
 // acknowledged the lost entries. The parameter last is the candidate's last log position, and the
 // parameter whole is true if the candidate has lost no entries itself.
 //
-// A log that reaches into a later term is more up to date than the torn log ever was. Within lostIn,
-// only that term's leader can be sure: it synced every entry before it sent it, so no node ever had
-// more. Any other node may have missed the very entries that are lost. In the example, n2's vote
-// is good for n1 but not for n3.
+// A candidate is sure to have them in two cases. Either its log ends in a term after lostIn, and so is more up to
+// date than the torn log ever was. Or it led the term lostIn, and its own log is whole: a leader syncs each entry
+// before sending it, so no follower had an entry that the leader lacks. Any other candidate may have missed the
+// lost entries. In the example above, n2's vote counts for n1 but not for n3.
 func Covers(candidate node.ID, last node.Position, whole bool, lostIn node.Term) bool {
 	laterTerm := last.Term > lostIn
 	wroteThem := last.Term == lostIn && lostIn.Leader() == candidate
