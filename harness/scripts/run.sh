@@ -13,7 +13,12 @@ if [ "$1" = -n ]; then
 	shift
 fi
 program=$build/$(basename "$1")
-if ! clock "building ${1#./}:" with_less_gc go build -o "$program" "$1"; then
+# Linking is faster without debug information. Only the steps' programs need it, for a reader's debugger.
+case $1 in
+./steps/*) strip= ;;
+*) strip='-s -w' ;;
+esac
+if ! clock "building ${1#./}:" with_less_gc go build -ldflags="$strip" -o "$program" "$1"; then
 	{
 		echo
 		explain_build_failure

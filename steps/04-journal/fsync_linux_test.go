@@ -31,12 +31,23 @@ func strace(t *testing.T, args ...string) *exec.Cmd {
 	return exec.Command(path, args...)
 }
 
-// build compiles the program.
-func build(t *testing.T) string {
+// asProgram is the environment variable that makes the test binary run the step's program. That saves linking it.
+const asProgram = "ZEYRHO_TEST_AS_PROGRAM"
+
+func TestMain(m *testing.M) {
+	if os.Getenv(asProgram) != "" {
+		main()
+		return
+	}
+	m.Run()
+}
+
+// programPath returns the path of a binary that runs the step's program.
+func programPath(t *testing.T) string {
 	t.Helper()
-	bin := filepath.Join(t.TempDir(), "program")
-	out, err := exec.Command("go", "build", "-o", bin, ".").CombinedOutput()
-	require.NoError(t, err, "%s", out)
+	t.Setenv(asProgram, "1")
+	bin, err := os.Executable()
+	require.NoError(t, err)
 	return bin
 }
 
@@ -84,7 +95,7 @@ func put(t *testing.T, url, value string) (status int, body string) {
 }
 
 func TestTheProgramAsksTheDiskAsTheFlagSays(t *testing.T) {
-	bin := build(t)
+	bin := programPath(t)
 	for policy, want := range map[string]int{"batch": 10, "never": 0} {
 		url, calls := traced(t, bin, "-dir", t.TempDir(), "-sync", policy)
 		before := strings.Count(calls(), "fsync(")
@@ -98,7 +109,7 @@ func TestTheProgramAsksTheDiskAsTheFlagSays(t *testing.T) {
 
 func TestTheProgramSyncsTheNamesOfItsFiles(t *testing.T) {
 	dir := t.TempDir()
-	url, calls := traced(t, build(t), "-dir", dir, "-segment", "4096")
+	url, calls := traced(t, programPath(t), "-dir", dir, "-segment", "4096")
 	for range 5 {
 		put(t, url, strings.Repeat("v", 3000))
 	}
@@ -115,7 +126,7 @@ func TestTheProgramSyncsTheNamesOfItsFiles(t *testing.T) {
 }
 
 func TestAFailedFsyncEndsTheProgram(t *testing.T) {
-	c := exec.Command(build(t), "-serve", "-listen", "127.0.0.1:0", "-dir", t.TempDir())
+	c := exec.Command(programPath(t), "-serve", "-listen", "127.0.0.1:0", "-dir", t.TempDir())
 	var said strings.Builder
 	c.Stderr = &said
 	url, pid := start(t, c)
