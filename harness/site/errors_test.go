@@ -50,7 +50,7 @@ func literals(source string) string {
 
 // programsText returns all that the course's programs can print.
 func programsText(t *testing.T) string {
-	files, err := exec.Command("git", "-C", "../..", "ls-files", "Makefile", "harness/scripts/*.sh",
+	files, err := exec.Command("git", "-C", "../..", "ls-files", "Makefile", "harness/scripts/*.sh", "harness/scripts/*.mk",
 		"steps/*.go", "harness/*.go", "exercises/internal/*.go", ":!*_test.go", ":!harness/site").Output()
 	require.NoError(t, err)
 	var all strings.Builder
